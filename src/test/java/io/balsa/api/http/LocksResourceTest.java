@@ -135,7 +135,7 @@ class LocksResourceTest {
 
   /** The SHA-256 of b's key begins with a larger signed number than that of a's key. */
   @Test
-  void theAssigneeOfARemainderFollowsAFixedHashUnlessABalancedPlanIsStored() {
+  void theAssigneeOfARemainderFollowsAFixedHashWhateverPlanIsStored() {
     PutOptions leased = new PutOptions().setLeaseId(Http.grantLease(member.url()));
     String group = "balsa/partitions/feed/group/";
     await(member.client().put(group + "1/a", "web-1", leased));
@@ -144,7 +144,7 @@ class LocksResourceTest {
 
     put(group + "plan", "{\"count\":1,\"shares\":{\"1/a\":\"0\"}}");
 
-    assertThat(shares("assignee")).containsExactly("web-1");
+    assertThat(shares("assignee")).containsExactly("web-2");
   }
 
   private static Stream<String> shares(String field) {
