@@ -746,7 +746,12 @@
             <configuration>
               <rules>
                 <!-- Each library gets at least the versions that it requires. -->
-                <requireUpperBoundDeps/>
+                <requireUpperBoundDeps>
+                  <excludes>
+                    <!-- Its declaration above gives the reason. -->
+                    <exclude>io.vertx:vertx-eventbus-bridge-common</exclude>
+                  </excludes>
+                </requireUpperBoundDeps>
                 <banDuplicateClasses>
                   <findAllDuplicates>true</findAllDuplicates>
                 </banDuplicateClasses>
