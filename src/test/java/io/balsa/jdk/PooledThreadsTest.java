@@ -47,8 +47,11 @@ class PooledThreadsTest {
               case "tryRun" -> lock.tryRun(Duration.ofHours(1), _ -> {});
               default -> {
                 lock.lock();
-                lock.unlock();
-                yield true;
+                try {
+                  yield true;
+                } finally {
+                  lock.unlock();
+                }
               }
             };
     try (ForkJoinPool pool = new ForkJoinPool(1);

@@ -75,7 +75,7 @@ class OutageSimulationTest {
     OutageWorld world =
         new OutageWorld(seed, List.of(1, 3, 3, 5).get(random.nextInt(4)), ttlSeconds);
     for (int i = 0; i < OUTAGES_PER_SEED; i++) {
-      Outage outage = Outage.values()[random.nextInt(Outage.values().length)];
+      Outage outage = List.of(Outage.values()).get(random.nextInt(Outage.values().length));
       long millis = random.nextLong(ttlSeconds * (random.nextInt(4) == 0 ? 20_000 : 3_000));
       world.play(outage, millis, random.nextBoolean());
     }

@@ -38,9 +38,8 @@ public sealed class AwaitableFuture<T> extends FutureImpl<T>
   }
 
   private static boolean isInVirtualVerticle() {
-    return Thread.currentThread().isVirtual()
-        && ContextInternal.current() instanceof ContextInternal caller
-        && caller.threadingModel() == ThreadingModel.VIRTUAL_THREAD;
+    ContextInternal caller = Thread.currentThread().isVirtual() ? ContextInternal.current() : null;
+    return caller != null && caller.threadingModel() == ThreadingModel.VIRTUAL_THREAD;
   }
 
   final Future<T> follow(Future<T> source) {
