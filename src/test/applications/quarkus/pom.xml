@@ -12,9 +12,9 @@
   <dependencyManagement>
     <dependencies>
       <dependency>
+        <!-- The release line with long-term support. -->
         <groupId>io.quarkus</groupId>
         <artifactId>quarkus-bom</artifactId>
-        <!-- The release line with long-term support. -->
         <version>3.33.2</version>
         <type>pom</type>
         <scope>import</scope>

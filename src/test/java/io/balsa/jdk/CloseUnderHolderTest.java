@@ -181,7 +181,8 @@ class CloseUnderHolderTest {
     store.close();
 
     assertThat(isFree()).isTrue();
-    assertThat(log.find("WARN")).isEmpty();
+    // The periodic search for leaks may find the first thread before the close does.
+    assertThat(log.find("WARN")).allMatch(line -> line.contains("thread has ended"));
   }
 
   @Test
