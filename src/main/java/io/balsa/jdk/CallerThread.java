@@ -15,6 +15,8 @@ import java.util.function.Function;
  */
 final class CallerThread implements Executor {
   private static final int CLIENT_CLOSED_REQUEST = 499;
+
+  @SuppressWarnings("UnnecessaryLambda") // It is recognized by its identity.
   private static final Runnable WAKE_UP = () -> {};
 
   private final Thread thread = Thread.currentThread();

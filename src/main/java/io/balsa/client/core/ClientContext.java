@@ -49,7 +49,8 @@ public final class ClientContext {
 
   /** Whether a call that begins now is expected to fail, because its member has just started. */
   public boolean isInUsualStart() {
-    return usualStart instanceof Deadline limit && !limit.hasPassed();
+    Deadline limit = usualStart;
+    return limit != null && !limit.hasPassed();
   }
 
   public boolean isClosed() {
