@@ -163,6 +163,9 @@ public abstract class BufferedStream<T, R, S extends ReadStream<R>> implements R
     };
   }
 
+  /** Is called once the handler has returned. On a virtual thread, other tasks may run earlier. */
+  protected void afterHandler() {}
+
   protected final boolean isEmpty() {
     synchronized (items) {
       return items.isEmpty();
@@ -251,6 +254,7 @@ public abstract class BufferedStream<T, R, S extends ReadStream<R>> implements R
         receiver = handler;
       }
       scheduler.dispatch(deliver(item), receiver);
+      afterHandler();
     }
     reportEnd();
   }

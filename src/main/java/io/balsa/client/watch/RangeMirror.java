@@ -87,12 +87,16 @@ final class RangeMirror extends LazyStream<WatchEvent, WatchEvent, MirrorStream>
 
   @Override
   protected WatchEvent deliver(WatchEvent event) {
-    if (nextStep != null && isEmpty()) {
+    return event;
+  }
+
+  @Override
+  protected void afterHandler() {
+    if (nextStep != null && isEmpty() && !isClosed) {
       Runnable step = nextStep;
       nextStep = null;
-      scheduler.later(() -> step.run()); // After the handler.
+      scheduler.later(() -> step.run());
     }
-    return event;
   }
 
   private void whenTaken(Runnable step) {
