@@ -38,6 +38,9 @@ final class Handover {
   private final Logger logger;
   private long ticks;
   private boolean isStopping;
+  // The last index of the log, and the time, when this leader began to hand over for its stop.
+  private long lastIndexAtStop = -1;
+  private long stopBegunAt;
   // Members already offered leadership because this member is unfit.
   private final Set<Long> offered = new TreeSet<>();
   private long offeredAt;
@@ -155,6 +158,26 @@ final class Handover {
   }
 
   /**
+   * Whether this member should delay its stop. A leader stays until its successor has committed an
+   * entry, for at most an election timeout. So its vote and its log count in the change of leader,
+   * and its closing connections do not keep the others busy while clients wait.
+   */
+  boolean delaysStop() {
+    return isUnderWay()
+        || (!node.isLeader()
+            && node.commit() <= lastIndexAtStop
+            && ticks - stopBegunAt < electionTicks);
+  }
+
+  private void beginForStop(long target) {
+    if (node.isLeader()) {
+      lastIndexAtStop = node.last().index();
+      stopBegunAt = ticks;
+    }
+    begin(target, "stopping", logger::info);
+  }
+
+  /**
    * Hands over because this leader is to be removed or demoted; false if no voter can take over.
    */
   boolean beforeRemoval() {
@@ -194,9 +217,9 @@ final class Handover {
    */
   void request(long member) {
     if (member == Message.NOBODY && isStopping) {
-      begin(successor(), "stopping", logger::info);
+      beginForStop(successor());
     } else if (isStopping && node.isLeader() && member != self) {
-      begin(member, "stopping", logger::info);
+      beginForStop(member);
     } else if (member == Message.NOBODY) {
       move(successor());
     } else if (!node.isLeader() || member == self) {
