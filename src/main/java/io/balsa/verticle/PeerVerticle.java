@@ -5,6 +5,7 @@ import io.balsa.bus.PassThroughCodec;
 import io.balsa.engine.PeerInput;
 import io.balsa.engine.disk.JoinGrantStore;
 import io.balsa.engine.membership.identity.PeerGate;
+import io.balsa.internals.Contexts;
 import io.balsa.verticle.peer.PeerOptions;
 import io.balsa.verticle.peer.PeerStats;
 import io.balsa.verticle.peer.PeerTransport;
@@ -62,7 +63,14 @@ public final class PeerVerticle extends VerticleBase {
   @Override
   public Future<?> start() {
     PassThroughCodec.register(vertx);
-    transport = new PeerTransport(vertx, options, addresses, gate, grants, traces);
+    // The first transport of a JVM loads hundreds of classes.
+    return Contexts.executeInInternalPool(
+            context, () -> new PeerTransport(vertx, options, addresses, gate, grants, traces))
+        .compose(this::start);
+  }
+
+  private Future<?> start(PeerTransport created) {
+    transport = created;
     mailbox.<PeerInput>consume(vertx, transport::handle);
     vertx
         .eventBus()

@@ -7,6 +7,7 @@ import io.balsa.engine.membership.probe.ClusterDescription;
 import io.balsa.engine.membership.probe.JoinAnswer;
 import io.balsa.engine.membership.probe.JoinGrants;
 import io.balsa.engine.membership.probe.JoinRequest;
+import io.balsa.internals.Contexts;
 import io.balsa.net.ForeignText;
 import io.balsa.net.ListenAddresses;
 import io.balsa.net.RefusedHandshakes;
@@ -15,6 +16,7 @@ import io.balsa.port.netty.HeapSockets;
 import io.balsa.port.netty.OptionalTlsServer;
 import io.balsa.port.netty.PeerRequest;
 import io.balsa.port.netty.ReceiveWindows;
+import io.balsa.wire.proto.DescribeResponse;
 import io.balsa.wire.proto.EnterRequest;
 import io.balsa.wire.proto.EnterResponse;
 import io.vertx.core.Future;
@@ -111,17 +113,23 @@ public final class PeerPort {
       Optional<JoinGrantStore> grants,
       Supplier<JoinGrants.Callee> callee,
       Supplier<Optional<Candidate>> candidate) {
-    PeerPort port = new PeerPort(vertx, options);
-    port.answer(
-        PeerMethods.DESCRIBE,
-        (asked, response) ->
-            candidate
-                .get()
-                .ifPresentOrElse(
-                    self -> end(response, ClusterDescriptionCodec.encode(self)),
-                    () -> end(response, GrpcStatus.FAILED_PRECONDITION, "no data yet")));
-    grants.ifPresent(kept -> port.grant(kept, callee, () -> null));
-    return port.listen().map(port);
+    // The first port of a JVM loads hundreds of classes.
+    return Contexts.executeInInternalPool(
+            vertx.getOrCreateContext(),
+            () -> {
+              PeerPort port = new PeerPort(vertx, options);
+              port.answer(PeerMethods.DESCRIBE, (_, response) -> show(candidate.get(), response));
+              grants.ifPresent(kept -> port.grant(kept, callee, () -> null));
+              return port;
+            })
+        .compose(port -> port.listen().map(port));
+  }
+
+  private static void show(
+      Optional<Candidate> candidate, GrpcServerResponse<?, DescribeResponse> response) {
+    candidate.ifPresentOrElse(
+        self -> end(response, ClusterDescriptionCodec.encode(self)),
+        () -> end(response, GrpcStatus.FAILED_PRECONDITION, "no data yet"));
   }
 
   /**
