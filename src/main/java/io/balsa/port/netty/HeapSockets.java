@@ -8,6 +8,7 @@ import io.netty.buffer.ByteBufAllocator;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelOption;
+import io.netty.channel.socket.nio.NioSocketChannel;
 import io.netty.util.internal.PlatformDependent;
 import io.vertx.core.Vertx;
 import io.vertx.core.http.HttpClientBuilder;
@@ -40,6 +41,9 @@ public final class HeapSockets {
   private static final boolean IS_SCARCE =
       Math.min(LIMIT_BYTES, PlatformDependent.maxDirectMemory())
           < Math.min(AMPLE_BYTES, Runtime.getRuntime().maxMemory());
+  // This is Netty's rule.
+  private static final boolean POOLS_ONLY_SMALL_BUFFERS =
+      Runtime.getRuntime().maxMemory() <= 512 << 20;
   private static final ByteBufAllocator HEAP = new HeapAllocator();
 
   private HeapSockets() {}
@@ -66,6 +70,18 @@ public final class HeapSockets {
     if (channel.alloc() instanceof HeapAllocator) {
       PiecewiseWrites.install(channel);
     }
+  }
+
+  /**
+   * Like {@link #connected}, for a connection that may receive large responses. It also gets heap
+   * buffers if Netty would allocate direct memory for each large read, because on Java 25 each
+   * release of that memory briefly stops every thread.
+   */
+  public static void connectedForLargeReads(HttpConnection connection) {
+    if (POOLS_ONLY_SMALL_BUFFERS && Channels.of(connection) instanceof NioSocketChannel channel) {
+      channel.config().setAllocator(HEAP);
+    }
+    connected(connection);
   }
 
   static boolean appliesTo(Vertx vertx) {

@@ -111,6 +111,19 @@ public final class Http2Channel {
     ResponseWindows.install(http2, requestTimeoutMillis);
   }
 
+  /** Keeps Netty's buffer of partial frames small while a large response arrives. */
+  public void limitReadBuffer() {
+    limitReadBuffer((Http2ConnectionHandler) http2.handler());
+  }
+
+  /**
+   * By default, Netty drops the frames that it has decoded only after 16 reads. Its buffer then
+   * outgrows the pool, and on Java 25 each release of such a buffer briefly stops every thread.
+   */
+  static void limitReadBuffer(Http2ConnectionHandler http2) {
+    http2.setDiscardAfterReads(1);
+  }
+
   /** Completes when the channel closes, without replacing the connection's close handler. */
   public Future<Void> closed() {
     return closed(http2.channel());

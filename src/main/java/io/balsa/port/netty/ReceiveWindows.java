@@ -39,11 +39,13 @@ public final class ReceiveWindows {
 
   /**
    * Keeps the window of an accepted connection nearly full. By default, Netty refills the window
-   * only when it is half empty, so a body of 600 kB would often wait for an extra round trip.
+   * only when it is half empty, so a body of 600 kB would often wait for an extra round trip. It
+   * also limits the connection's read buffer.
    */
   static void install(ChannelHandlerContext context) {
     if (context.handler() instanceof Http2ConnectionHandler http2
         && http2.decoder().flowController() instanceof DefaultHttp2LocalFlowController flow) {
+      Http2Channel.limitReadBuffer(http2);
       try {
         flow.windowUpdateRatio(http2.connection().connectionStream(), NEARLY_FULL);
       } catch (Http2Exception e) {
