@@ -1563,7 +1563,17 @@
                   <exclude>tools.jackson.*:*</exclude>
                 </excludes>
               </artifactSet>
+              <extraJars>
+                <extraJar>${project.build.directory}/picocli-classes.jar</extraJar>
+              </extraJars>
               <filters>
+                <filter>
+                  <!-- The extra jar has these classes, in a format that an AOT cache accepts. -->
+                  <artifact>info.picocli:picocli</artifact>
+                  <excludes>
+                    <exclude>picocli/**</exclude>
+                  </excludes>
+                </filter>
                 <filter>
                   <artifact>org.webjars.npm:uplot</artifact>
                   <includes>
@@ -1733,6 +1743,24 @@
                   <arg value="${project.groupId}"/>
                   <arg value="${project.version}"/>
                   <arg file="${project.build.directory}/licenses/THIRD-PARTY.txt"/>
+                </java>
+              </target>
+            </configuration>
+          </execution>
+          <execution>
+            <!-- After the execution sbom, which compiles this program. -->
+            <id>picocli</id>
+            <phase>prepare-package</phase>
+            <goals>
+              <goal>run</goal>
+            </goals>
+            <configuration>
+              <target>
+                <java classname="io.balsa.build.OldClassFiles" classpath="${project.build.directory}/build-classes" classpathref="maven.plugin.classpath" fork="true" failonerror="true">
+                  <jvmarg line="-XX:+UseSerialGC -XX:TieredStopAtLevel=1"/>
+                  <arg file="${info.picocli:picocli:jar}"/>
+                  <arg file="${project.build.directory}/picocli-classes.jar"/>
+                  <arg value="${project.build.outputTimestamp}"/>
                 </java>
               </target>
             </configuration>

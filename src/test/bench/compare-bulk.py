@@ -29,7 +29,7 @@ There are six groups of rows. Each group gets a new cluster of Balsa and a new c
     put-10k, put-100k                   puts of one key, 64 in flight
   distant reads    The client is a round trip of 40 ms away from the members.
     distant-list-large and so on        the six rows of the Java client
-  distant commands The command line is 40 ms away: balsa, with its class archive, or etcdctl. The time includes its start.
+  distant commands The command line is 40 ms away: balsa, with its AOT cache, or etcdctl. The time includes its start.
     distant-command-get                 get --prefix prints the large values into a file
     distant-command-save                snapshot save writes them into a file
 

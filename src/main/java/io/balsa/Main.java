@@ -32,6 +32,11 @@ public final class Main {
 
   /** Runs one command. That of a server ends when the server stops. */
   public static void main(String[] arguments) {
+    System.exit(run(arguments));
+  }
+
+  /** Runs one command, and returns its exit code. */
+  static int run(String... arguments) {
     Locale.setDefault(Locale.ROOT); // Libraries format in it: picocli does the completion script.
 
     setUnlessSet(LOGGING_PROPERTY, LOGGING);
@@ -48,7 +53,7 @@ public final class Main {
     }
     boolean isServer = arguments.length > 0 && SERVERS.contains(arguments[0]);
     Streams streams = isServer ? Streams.ofServer() : Streams.ofProcess();
-    System.exit(BalsaCommand.run(TypedArguments.of(arguments), System.getenv(), streams));
+    return BalsaCommand.run(TypedArguments.of(arguments), System.getenv(), streams);
   }
 
   private static void prepareClient(String command) {

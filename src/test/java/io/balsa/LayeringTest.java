@@ -63,6 +63,7 @@ class LayeringTest {
   private static final Map<String, List<String>> ARROWS =
       Map.ofEntries(
           entry("Main", List.of("cli..")),
+          entry("Rehearsal", List.of("Main", "jdk.AotTraining")),
           entry(
               "StartedMember",
               List.of(

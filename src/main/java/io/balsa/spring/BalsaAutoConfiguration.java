@@ -2,6 +2,7 @@ package io.balsa.spring;
 
 import io.balsa.client.BalsaException;
 import io.balsa.client.ErrorKinds;
+import io.balsa.jdk.AotTraining;
 import io.balsa.jdk.BalsaMember;
 import io.balsa.jdk.BalsaStore;
 import io.balsa.jdk.ClientSettings;
@@ -72,6 +73,7 @@ public final class BalsaAutoConfiguration {
       ObjectProvider<SslBundles> bundles) {
     if (isTrainingRun()) {
       LOG.info("starting no member, because {}={}", EXIT, ON_REFRESH);
+      trainAotCache();
       return new BalsaMember() {};
     }
     BalsaProperties properties = new BalsaProperties(environment);
@@ -95,7 +97,18 @@ public final class BalsaAutoConfiguration {
     return naming("balsa.member", () -> BalsaMember.start(settings));
   }
 
-  /** Such a run builds a class archive, on a host that is no part of the cluster. */
+  /** A build that cannot run a member, for example without loopback, still gets its cache. */
+  private static void trainAotCache() {
+    try {
+      AotTraining.runIfRecording();
+    } catch (IllegalStateException e) {
+      LOG.warn("the AOT cache will not speed up the member", e);
+    }
+  }
+
+  /**
+   * Such a run builds an AOT cache or a class archive, on a host that is no part of the cluster.
+   */
   static boolean isTrainingRun() {
     return ON_REFRESH.equalsIgnoreCase(SpringProperties.getProperty(EXIT));
   }

@@ -77,13 +77,13 @@
  * removal does not. The application starts while the member waits for its peers, so a call in a
  * constructor may fail: make it when it is needed. Only a subscription waits for the first quorum.
  *
- * <p>AOT processing and a CDS training run ({@code -Dspring.context.exit=onRefresh}) start no
- * member. In a training run, beans can obtain locks and counters, and routines, subscriptions and
- * mirrors are idle, but requests are refused as {@code client-closed}. A typed value's observer
- * gets the defaults. The same holds for a client that reaches no member. AOT processing fixes
- * {@code balsa.autoconfigure}: another value at run time fails the start or is logged, except that
- * {@code member} and {@code temporary} can replace each other. All other properties are read at run
- * time.
+ * <p>AOT processing and a training run ({@code -Dspring.context.exit=onRefresh}) do not start the
+ * application's member. A training run for an AOT cache runs {@link io.balsa.jdk.AotTraining}. In a
+ * training run, beans can obtain locks and counters, and routines, subscriptions and mirrors are
+ * idle, but requests are refused as {@code client-closed}. A typed value's observer gets the
+ * defaults. The same holds for a client that reaches no member. AOT processing fixes {@code
+ * balsa.autoconfigure}: another value at run time fails the start or is logged, except that {@code
+ * member} and {@code temporary} can replace each other. All other properties are read at run time.
  *
  * <p>In WebFlux, call the {@code Async} methods: blocking methods throw {@code
  * IllegalStateException} on an event loop.

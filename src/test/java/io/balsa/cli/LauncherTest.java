@@ -39,16 +39,16 @@ class LauncherTest {
   private Path jar;
   private Path archive;
   private String sharing;
+  private String ofMembers;
 
   @BeforeEach
   void install() throws IOException {
     Path home = Files.createDirectory(directory.toRealPath().resolve("my * balsa"));
     Files.copy(Path.of("src/main/sh/balsa"), home.resolve("balsa"));
     jar = Files.write(home.resolve("balsa.jar"), new byte[10]);
-    archive = Files.write(home.resolve("balsa.jsa"), new byte[1_000]);
-    Files.setPosixFilePermissions(archive, PosixFilePermissions.fromString("r--r--r--"));
-    ClassArchive.stamp(archive, jar);
-    sharing = "-XX:SharedArchiveFile=" + archive;
+    archive = cache(AotCache.COMMANDS);
+    sharing = "-XX:AOTCache=" + archive;
+    ofMembers = "-XX:AOTCache=" + cache(AotCache.MEMBERS);
 
     Path java = Files.createDirectories(directory.resolve("my java/bin")).resolve("java");
     Files.writeString(java, JAVA.formatted(System.getProperty("java.home")));
@@ -59,6 +59,13 @@ class LauncherTest {
     Files.createSymbolicLink(directory.resolve("current"), home);
     Files.createSymbolicLink(bin.resolve("balsa"), Path.of("../current/balsa"));
     Files.createSymbolicLink(bin.resolve("java"), java);
+  }
+
+  private Path cache(AotCache kind) throws IOException {
+    Path file = Files.write(kind.beside(jar), new byte[1_000]);
+    Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("r--r--r--"));
+    AotCache.stamp(file, jar);
+    return file;
   }
 
   private void release(String version, String build) throws IOException {
@@ -260,22 +267,53 @@ class LauncherTest {
   void passesAnArchiveOnlyIfJavaCanMapIt() throws IOException {
     Path ofJdk = Path.of(System.getProperty("java.home"), "lib/server/classes.jsa");
     assumeTrue(Files.exists(ofJdk), "the JDK's own archive");
-    Files.write(archive, Files.readAllBytes(ofJdk));
-    ClassArchive.stamp(archive, jar);
+    for (AotCache kind : AotCache.values()) {
+      AotCache.stamp(Files.write(kind.beside(jar), Files.readAllBytes(ofJdk)), jar);
+    }
 
+    String image = "DEFAULT_JAVA_OPTS='-XX:MaxRAM=64g -XX:MaxRAMPercentage=60' ";
+    assertThat(run(image + "balsa get")).contains(sharing, "-XX:+UseCompressedOops");
     assertThat(run("JAVA_OPTS=-Xmx2g balsa get")).contains(sharing);
     assertThat(directory.resolve("trials")).as("a further start of Java").doesNotExist();
-    assertThat(run("JAVA_OPTS='-Xmx16g -XX:+UseG1GC' balsa server")).contains(sharing);
+    assertThat(run("JAVA_OPTS='-Xmx16g -XX:+UseG1GC' balsa server")).contains(ofMembers);
     assertThat(run("JAVA_OPTS=-XX:+UseZGC balsa get")).contains(sharing);
     for (String way :
         List.of(
             "JDK_JAVA_OPTIONS=-XX:+UseCompactObjectHeaders",
             "JAVA_TOOL_OPTIONS=-XX:+UseZGC",
-            "JAVA_OPTS=-Xmx32g",
-            "DEFAULT_JAVA_OPTS='-XX:MaxRAM=64g -XX:MaxRAMPercentage=60'")) {
+            "JAVA_OPTS=-Xmx32g")) {
       assertThat(run(way + " balsa get")).as(way).doesNotContain(sharing);
     }
     assertThat(run("JAVA_OPTS=-XX:+UseZGC balsa server").getFirst()).contains("cannot map it");
+    assertThat(run(image + "balsa server").getFirst()).contains("cannot map it");
+  }
+
+  @Test
+  void membersAndCommandsGetTheirOwnCaches() {
+    String deferred = "-XX:Tier2InvokeNotifyFreqLog=14";
+
+    assertThat(run("balsa server")).contains(ofMembers, deferred).doesNotContain(sharing);
+    assertThat(run("balsa dev")).contains(ofMembers);
+    assertThat(run("balsa doctor")).contains(sharing).doesNotContain(ofMembers, deferred);
+    assertThat(run("JAVA_OPTS=-XX:-TieredCompilation balsa server")).doesNotContain(deferred);
+    assertThat(run("JAVA_OPTS=-XX:AOTCache=own balsa server")).doesNotContain(ofMembers, deferred);
+  }
+
+  @Test
+  void aServerSaysThatItsOptionsRuleOutTheCache() {
+    for (String option :
+        List.of(
+            "-javaagent:agent.jar",
+            "-agentlib:jdwp=server=y",
+            "-Dcom.sun.management.jmxremote",
+            "-XX:StartFlightRecording",
+            "--add-opens=java.base/java.lang=ALL-UNNAMED")) {
+      List<String> lines = run("JAVA_OPTS=" + option + " balsa server");
+
+      assertThat(lines).as(option).doesNotContain(ofMembers);
+      assertThat(lines.getFirst()).as(option).contains("starting without", "Java cannot use it");
+    }
+    assertThat(run("JAVA_OPTS=-Dhttp.agent=app:1 balsa server")).contains(ofMembers);
   }
 
   @Test
@@ -296,6 +334,8 @@ class LauncherTest {
       Files.setPosixFilePermissions(archive, PosixFilePermissions.fromString(mode));
       assertThat(run("balsa get")).doesNotContain(sharing);
     }
+    Files.setPosixFilePermissions(
+        AotCache.MEMBERS.beside(jar), PosixFilePermissions.fromString("rw-rw-r--"));
     assertThat(run("balsa server").get(0)).contains("only the owner of the jar or root may");
 
     Files.setPosixFilePermissions(archive, PosixFilePermissions.fromString("rw-r--r--"));
@@ -320,7 +360,7 @@ class LauncherTest {
 
     release("25.0.1", System.getProperty("java.runtime.version"));
     Files.move(jar.getParent(), directory.resolve("moved"));
-    assertThat(run("moved/balsa get")).noneMatch(word -> word.contains("balsa.jsa"));
+    assertThat(run("moved/balsa get")).noneMatch(word -> word.contains("AOTCache"));
   }
 
   @Test

@@ -110,10 +110,14 @@ public final class BalsaJar {
   private static List<String> command(
       Path jar, Path directory, List<String> jvmOptions, List<String> arguments) {
     List<String> command = java(directory);
-    Path archive = jar.resolveSibling("balsa.jsa"); // src/test/run writes it.
-    // An archive has the modification time of the jar that it fits.
-    if (archive.toFile().lastModified() == jar.toFile().lastModified()) {
-      command.add("-XX:SharedArchiveFile=" + archive);
+    boolean isServer = arguments.contains("server") || arguments.contains("dev");
+    Path cache = jar.resolveSibling(isServer ? "balsa-members.aot" : "balsa-commands.aot");
+    // src/test/run writes the caches. Each has the modification time of the jar that it fits.
+    if (cache.toFile().lastModified() == jar.toFile().lastModified()) {
+      command.add("-XX:AOTCache=" + cache);
+      command.add("-Xlog:aot*=off"); // Some tests have options with which Java ignores it.
+      // Most servers of the tests end before it pays to compile their methods at once.
+      command.addAll(List.of("-XX:+UnlockDiagnosticVMOptions", "-XX:-AOTReplayTraining"));
     }
     String directLimit = System.getProperty("direct.memory");
     if (directLimit != null) {

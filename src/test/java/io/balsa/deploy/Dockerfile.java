@@ -124,9 +124,18 @@ public final class Dockerfile {
 
   /** What starts the server: the entry point, then the default arguments. */
   public List<String> command() {
-    List<String> command = new ArrayList<>(last("ENTRYPOINT").exec().orElseThrow());
+    List<String> command = new ArrayList<>(entryPoint());
     command.addAll(last("CMD").exec().orElseThrow());
     return command;
+  }
+
+  /** The image's commands for a shell, in their order. */
+  public List<String> buildSteps() {
+    return all("RUN").stream().map(Instruction::rest).toList();
+  }
+
+  public List<String> entryPoint() {
+    return last("ENTRYPOINT").exec().orElseThrow();
   }
 
   /** What tells whether it is well. */

@@ -23,6 +23,7 @@ class ManualTest {
       Set.of(
           "sh",
           "console",
+          "dockerfile",
           "java",
           "kotlin",
           "xml",

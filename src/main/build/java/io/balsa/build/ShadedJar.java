@@ -106,8 +106,7 @@ public final class ShadedJar {
     return kept;
   }
 
-  private static void write(Path target, Map<String, byte[]> files, LocalDateTime time)
-      throws IOException {
+  static void write(Path target, Map<String, byte[]> files, LocalDateTime time) throws IOException {
     Set<String> folders = new HashSet<>();
     try (ZipOutputStream jar =
         new ZipOutputStream(new BufferedOutputStream(Files.newOutputStream(target)))) {

@@ -1,7 +1,8 @@
 /**
  * Builds {@code io.balsa:balsa-shaded}. Maven runs {@link io.balsa.build.ShadedJar} in its package
  * phase; nothing of this package is published. {@link io.balsa.build.Inventory} also writes the
- * SBOM of the server's jar, and {@link io.balsa.build.RxRewriter} adapts the generated RxJava API.
+ * SBOM of the server's jar, {@link io.balsa.build.OldClassFiles} prepares picocli for that jar, and
+ * {@link io.balsa.build.RxRewriter} adapts the generated RxJava API.
  *
  * <p>The shade plugin applies one set of rules to every class. This jar needs three: {@code
  * io.balsa.spring} refers only to the application's libraries and must not change, the strings of

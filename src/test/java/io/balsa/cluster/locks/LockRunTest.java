@@ -329,8 +329,9 @@ class LockRunTest {
   }
 
   @Test
-  void theClassArchiveHasTheClassesOfLockRun() throws Exception {
-    assumeTrue(Files.exists(BalsaJar.jar().resolveSibling("balsa.jsa")), "a suite's archive");
+  void theAotCacheHasTheClassesOfLockRun() throws Exception {
+    assumeTrue(
+        Files.exists(BalsaJar.jar().resolveSibling("balsa-commands.aot")), "a suite's cache");
     Launcher launcher = new Launcher(servers.directory(), url);
 
     String loaded =

@@ -66,7 +66,7 @@ class LaunchedMemberTest {
   }
 
   @Test
-  void servesAsJavaWithJmxAndTheClassArchiveAndWithoutALocale() throws IOException {
+  void servesAsJavaWithJmxAndWithoutALocale() throws IOException {
     int jmx = Ports.free();
     String options = "";
     for (String setting :
@@ -79,12 +79,14 @@ class LaunchedMemberTest {
     new Socket(InetAddress.getLoopbackAddress(), jmx).close();
     Path process = Path.of("/proc", Long.toString(member.pid()));
     assertThat(process.resolve("comm")).hasContent("java");
-    assertThat(process.resolve("maps")).content().contains("balsa.jsa").doesNotContain("epoll");
+    assertThat(process.resolve("maps")).content().contains("classes.jsa").doesNotContain("epoll");
     String directory = servers.directory().toString();
     assertThat(Subprocess.run("sh", "-c", "cd \"$0\" && ls " + ACCENTED, directory).out())
         .contains("member");
     stop();
-    assertThat(Files.readAllLines(servers.directory().resolve("output.log")))
+    List<String> lines = Files.readAllLines(servers.directory().resolve("output.log"));
+    assertThat(lines.getFirst()).contains("starting without", "balsa-members.aot", "JMX");
+    assertThat(lines.subList(1, lines.size()))
         .allMatch(line -> line.matches("\\d{4}-\\d\\d-.*"))
         .last()
         .asString()
