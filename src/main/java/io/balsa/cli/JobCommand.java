@@ -101,7 +101,7 @@ final class JobCommand {
     JobReport before;
     try (Cluster cluster = options.open(spec)) {
       before = one(cluster, name); // A misspelt name must not create a job.
-      cluster.write(() -> cluster.client().controlJob(name, action));
+      cluster.write(() -> cluster.client().job(name).apply(action));
     }
     spec.commandLine().getOut().println(result + " job " + SafeText.line(name));
     PrintWriter err = spec.commandLine().getErr();

@@ -319,6 +319,17 @@ public interface BalsaClient {
   }
 
   /**
+   * Returns a handle that reads and commands the job with this name, whatever its schedule is.
+   *
+   * @throws RefusedException of the kind {@code invalid} if the name is invalid
+   * @throws UnsupportedOperationException if a third-party implementation does not override it
+   */
+  @GenIgnore(GenIgnore.PERMITTED_TYPE)
+  default JobHandle job(String name) {
+    throw new UnsupportedOperationException(getClass().getName() + " does not implement job()");
+  }
+
+  /**
    * Returns the job with this name, whose periods have this length and are counted in UTC.
    *
    * @throws RefusedException of the kind {@code invalid} if the name or the period is invalid

@@ -570,6 +570,11 @@ public class BalsaStore implements AutoCloseable {
     return client.calls().routines().unworkedPartitions();
   }
 
+  /** Returns a handle that reads and commands the job with this name, whatever its schedule is. */
+  public JobHandle job(String name) {
+    return new JobHandle(loop, client, name, client.job(name));
+  }
+
   /**
    * Returns the job with this name, which runs once per period in the whole cluster.
    *

@@ -6,16 +6,12 @@ import io.balsa.client.job.JobRecord;
 import io.balsa.client.scope.PeriodicJob;
 import io.balsa.client.spi.InternalClient;
 import io.balsa.transaction.SpringTransaction;
-import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import java.time.Duration;
-import java.time.Instant;
 import java.time.ZoneId;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Supplier;
 
 /**
  * Runs work periodically on one application instance at a time, with at most one successful run per
@@ -39,19 +35,15 @@ import java.util.function.Supplier;
  * period. If a wrong clock has written a future time there, the job logs a warning and waits until
  * that time. Correct the key to unblock the job; scheduled jobs notice the change within a minute.
  */
-public class Job {
-  private final Loop loop;
-  private final InternalClient client;
-  private final String name;
+public class Job extends JobHandle {
   private final JobOptions options;
   private final PeriodicJob job;
 
   Job(Loop loop, InternalClient client, String name, JobOptions options) {
-    this.loop = loop;
-    this.client = client;
-    this.name = name;
+    PeriodicJob job = client.job(name, options);
+    super(loop, client, name, job);
     this.options = options;
-    this.job = client.job(name, options);
+    this.job = job;
   }
 
   /** Returns the same job with periods in the local time of this zone. */
@@ -114,20 +106,6 @@ public class Job {
       throw new IllegalArgumentException("startWithin: found " + limit + ", expected 1 s or more");
     }
     return new Job(loop, client, name, new JobOptions(options).setStartWithinMillis(millis));
-  }
-
-  /** Reads the job's status from the store, which covers the runs of all instances. */
-  public JobInfo info() {
-    return infoCall().get();
-  }
-
-  /** Asynchronous variant of {@link #info}. */
-  public CompletionStage<JobInfo> infoAsync() {
-    return infoCall().stage();
-  }
-
-  private Call<JobInfo> infoCall() {
-    return loop.read(() -> client.jobReport(name).map(JobInfo::new));
   }
 
   /**
@@ -214,91 +192,5 @@ public class Job {
       loop.run(done::complete);
     }
     return Call.join(outcome);
-  }
-
-  /**
-   * Makes the current period due and resets its attempt count, or starts the first period of a new
-   * job. An instance that schedules the job then runs it; this method does not wait for that. Only
-   * the job's name matters here, not its schedule.
-   *
-   * <p>The request is refused as {@code conflict} if the job is paused, or if its current period is
-   * done.
-   */
-  public void runNow() {
-    command(job::runNow).get();
-  }
-
-  /** Asynchronous variant of {@link #runNow()}. */
-  public CompletionStage<Void> runNowAsync() {
-    return command(job::runNow).stage();
-  }
-
-  /**
-   * Works like {@link #runNow}, but also repeats a period that is done. The repeated run sees the
-   * same period and the same last done period as the original run. The request is refused as {@code
-   * conflict} while a run is in progress, or if the store has not recorded that last done period.
-   */
-  public void runAgain() {
-    command(job::runAgain).get();
-  }
-
-  /** Asynchronous variant of {@link #runAgain()}. */
-  public CompletionStage<Void> runAgainAsync() {
-    return command(job::runAgain).stage();
-  }
-
-  /**
-   * Works like {@link #runAgain()}, but sets the run's {@link JobRun#lastDone} to the given time.
-   */
-  public void runAgain(Instant lastDone) {
-    againCall(lastDone).get();
-  }
-
-  /** Asynchronous variant of {@link #runAgain(Instant)}. */
-  public CompletionStage<Void> runAgainAsync(Instant lastDone) {
-    return againCall(lastDone).stage();
-  }
-
-  /**
-   * Pauses the job on all instances. No further run begins, and the job raises no warning. A run in
-   * progress continues.
-   *
-   * <p>You can pause a job before its first deployment. Because that looks like a misspelt name, a
-   * command for a job that no instance has scheduled logs a warning.
-   */
-  public void pause() {
-    command(job::pause).get();
-  }
-
-  /** Asynchronous variant of {@link #pause()}. */
-  public CompletionStage<Void> pauseAsync() {
-    return command(job::pause).stage();
-  }
-
-  /**
-   * Ends a pause. The current period then runs unless it is done. Periods that ended during the
-   * pause are skipped, and do not count as missed.
-   */
-  public void resume() {
-    command(job::resume).get();
-  }
-
-  /** Asynchronous variant of {@link #resume()}. */
-  public CompletionStage<Void> resumeAsync() {
-    return command(job::resume).stage();
-  }
-
-  private Call<Void> againCall(Instant lastDone) {
-    long millis = lastDone.toEpochMilli();
-    return command(() -> job.runAgain(millis));
-  }
-
-  private Call<Void> command(Supplier<Future<Void>> request) {
-    return loop.write(client.writeMillis(), request);
-  }
-
-  @Override
-  public String toString() {
-    return "Job[" + name + "]";
   }
 }

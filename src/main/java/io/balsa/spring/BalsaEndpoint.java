@@ -4,8 +4,7 @@ import io.balsa.client.BalsaException;
 import io.balsa.client.ErrorKinds;
 import io.balsa.client.OutcomeUnknownException;
 import io.balsa.jdk.BalsaStore;
-import io.balsa.jdk.Job;
-import java.time.Duration;
+import io.balsa.jdk.JobHandle;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
@@ -43,8 +42,6 @@ final class BalsaEndpoint {
   private static final String JOBS = "jobs";
   private static final String JOB_NOT_FOUND = "job-not-found";
   private static final String COMMANDS_DISABLED = "commands-disabled";
-  // Reading a job and commanding it depend only on its name.
-  private static final Duration ANY_PERIOD = Duration.ofDays(1);
 
   private final Supplier<BalsaStore> store;
   private final EndpointAccess access;
@@ -113,7 +110,7 @@ final class BalsaEndpoint {
     if (refusal.isPresent()) {
       return refused(403, EndpointJson.error(COMMANDS_DISABLED, refusal.get()));
     }
-    Consumer<Job> call;
+    Consumer<JobHandle> call;
     try {
       call = JobCommand.parse(command, lastDone);
     } catch (IllegalArgumentException e) {
@@ -123,7 +120,7 @@ final class BalsaEndpoint {
         caller,
         section,
         json -> {
-          Optional<Job> job = find(name);
+          Optional<JobHandle> job = find(name);
           if (job.isEmpty()) {
             return noJob();
           }
@@ -138,11 +135,11 @@ final class BalsaEndpoint {
   }
 
   /** Finds only a job that has keys, because a command for a mistyped name would create a job. */
-  private Optional<Job> find(String name) {
+  private Optional<JobHandle> find(String name) {
     BalsaStore balsa = store.get();
     return balsa.list("balsa/job/" + name + "/").isEmpty()
         ? Optional.empty()
-        : Optional.of(balsa.job(name, ANY_PERIOD));
+        : Optional.of(balsa.job(name));
   }
 
   /** Runs an operation below the path {@code jobs}, and turns Balsa's errors into responses. */

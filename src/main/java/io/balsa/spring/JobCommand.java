@@ -1,12 +1,15 @@
 package io.balsa.spring;
 
-import io.balsa.jdk.Job;
+import io.balsa.jdk.JobHandle;
 import java.time.Instant;
 import java.time.OffsetDateTime;
 import java.time.format.DateTimeParseException;
 import java.util.function.Consumer;
 
-/** Parses the JSON body of a command to the {@link BalsaEndpoint} into a call of a {@link Job}. */
+/**
+ * Parses the JSON body of a command to the {@link BalsaEndpoint} into a call of a {@link
+ * JobHandle}.
+ */
 final class JobCommand {
   private static final String RUN_AGAIN = "run-again";
   private static final int YEAR_MAX = 9999;
@@ -18,7 +21,7 @@ final class JobCommand {
    *
    * @throws IllegalArgumentException if the body is invalid
    */
-  static Consumer<Job> parse(String command, String lastDone) {
+  static Consumer<JobHandle> parse(String command, String lastDone) {
     if (lastDone != null) {
       if (!RUN_AGAIN.equals(command)) {
         throw new IllegalArgumentException("lastDone: needs the command " + RUN_AGAIN);
@@ -27,10 +30,10 @@ final class JobCommand {
       return job -> job.runAgain(time);
     }
     return switch (command == null ? "" : command) {
-      case "run" -> Job::runNow;
-      case RUN_AGAIN -> Job::runAgain;
-      case "pause" -> Job::pause;
-      case "resume" -> Job::resume;
+      case "run" -> JobHandle::runNow;
+      case RUN_AGAIN -> JobHandle::runAgain;
+      case "pause" -> JobHandle::pause;
+      case "resume" -> JobHandle::resume;
       default ->
           throw new IllegalArgumentException(
               "command: expected run, run-again, pause or resume, as in {\"command\":\"pause\"}");

@@ -260,8 +260,8 @@ final class JdkCalls {
 
   private void jobs() throws Exception {
     job.runAgain();
-    store.job("due", YEAR).runNow();
-    done(store.job("due", YEAR).runNowAsync());
+    store.job("due").runNow();
+    done(store.job("due").runNowAsync());
     done(job.runAgainAsync());
     job.runAgain(Instant.EPOCH);
     done(job.runAgainAsync(Instant.EPOCH));

@@ -253,7 +253,7 @@ final class VertxCalls {
 
   private void jobs() {
     await(job.runAgain());
-    await(client.job("due", YEARLY).runNow());
+    await(client.job("due").runNow());
     await(job.runAgain(0));
     await(job.pause());
     all(job.isPaused(), job.pausedAtMillis(), job.info(), client.jobs());

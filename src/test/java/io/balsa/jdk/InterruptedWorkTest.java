@@ -100,7 +100,7 @@ class InterruptedWorkTest {
                 }));
     done(ended);
     until("the lock is released", () -> balsa.list("balsa/job/j/lock/").isEmpty());
-    return balsa.job("j", YEAR).info().lastDone().isPresent();
+    return balsa.job("j").info().lastDone().isPresent();
   }
 
   @ParameterizedTest
@@ -133,7 +133,7 @@ class InterruptedWorkTest {
     own.close();
 
     try (BalsaMember restarted = BalsaMember.start(settings)) {
-      assertThat(restarted.job("j", YEAR).info().lastDone()).isPresent();
+      assertThat(restarted.job("j").info().lastDone()).isPresent();
     }
   }
 

@@ -93,6 +93,25 @@ class JobTest {
   }
 
   @Test
+  void aHandleReadsAndCommandsAJobByItsNameAlone() {
+    Job job = balsa.job("j", YEAR);
+    JobHandle handle = balsa.job("j");
+
+    handle.pause();
+    assertThat(job.runIfDue(run -> {})).isFalse();
+    handle.resume();
+    assertThat(job.runIfDue(run -> {})).isTrue();
+    handle.runAgain();
+    assertThat(job.runIfDue(run -> {})).isTrue();
+
+    assertThat(handle.info().lastSuccess()).isPresent();
+    assertThat(handle).isNotInstanceOf(Job.class);
+    assertThatThrownBy(() -> balsa.job("a/b"))
+        .isInstanceOfSatisfying(
+            RefusedException.class, refusal -> assertThat(refusal.kind()).isEqualTo("invalid"));
+  }
+
+  @Test
   void aJobWithAStartLimitRunsLateOnlyOnRequest() {
     Job job = balsa.job("j", YEAR).startWithin(Duration.ofSeconds(1));
 

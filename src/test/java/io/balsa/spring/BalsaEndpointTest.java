@@ -12,6 +12,7 @@ import io.balsa.jdk.BalsaStore;
 import io.balsa.jdk.ClientSettings;
 import io.balsa.jdk.Item;
 import io.balsa.jdk.Job;
+import io.balsa.jdk.JobHandle;
 import io.balsa.jdk.JobRun;
 import io.balsa.jdk.MemberSettings;
 import io.balsa.jdk.Routine;
@@ -115,7 +116,7 @@ class BalsaEndpointTest {
 
   @Test
   void showsAJobThatHasOnlyCommandsAsNeverScheduled() {
-    member.job("future", YEAR).pause();
+    member.job("future").pause();
 
     assertThat(shown("future").get("wasScheduled").asBoolean()).isFalse();
     assertThat(send("future", "resume").getStatus()).isEqualTo(200);
@@ -230,7 +231,7 @@ class BalsaEndpointTest {
           }
 
           @Override
-          public Job job(String name, Duration period) {
+          public JobHandle job(String name) {
             throw ClientErrors.unknown(503, "timeout", "the write may still be applied");
           }
         };

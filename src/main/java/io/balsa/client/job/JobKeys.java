@@ -54,7 +54,7 @@ public final class JobKeys {
         .map(keys -> JobReport.of(keys, channel.scheduler().wallMillis()));
   }
 
-  /** Reads the report for this job; see {@link io.balsa.client.Job#info}. */
+  /** Reads the report for this job; see {@link io.balsa.client.JobHandle#info}. */
   public Future<JobReport> report() {
     return readAll(channel, prefix)
         .map(keys -> JobReport.of(name, keys, channel.scheduler().wallMillis()))

@@ -1,16 +1,14 @@
 package io.balsa.client.scope;
 
 import io.balsa.client.Job;
-import io.balsa.client.JobInfo;
 import io.balsa.client.JobOptions;
 import io.balsa.client.JobRun;
 import io.balsa.client.Routine;
 import io.balsa.client.core.ClientContext;
 import io.balsa.client.core.Scheduler;
 import io.balsa.client.core.VerticleInstance;
-import io.balsa.client.job.JobAction;
 import io.balsa.client.job.JobPlanner;
-import io.balsa.client.job.JobReport;
+import io.balsa.client.job.NamedJob;
 import io.vertx.core.Future;
 import java.util.Objects;
 import java.util.function.Function;
@@ -20,7 +18,7 @@ import java.util.function.Function;
  * runIfDue} uses a {@link JobRunner} to check the job once and run it if it is due. {@code
  * schedule} starts a {@link JobRoutine}, which repeats that check in the background.
  */
-public final class PeriodicJob implements Job {
+public final class PeriodicJob extends NamedJob implements Job {
   private static final long EARLY_MILLIS_MAX = 200;
 
   private final Scopes scopes;
@@ -33,6 +31,7 @@ public final class PeriodicJob implements Job {
   private final JobRunner triggered; // Serves all calls of runIfDue.
 
   PeriodicJob(Scopes scopes, JobRunner.Parts parts, ControlWatches controls, JobOptions options) {
+    super(parts.clientContext(), parts.keys());
     this.scopes = scopes;
     this.parts = parts;
     this.controls = controls;
@@ -125,49 +124,5 @@ public final class PeriodicJob implements Job {
         options.getTtlSeconds(),
         loop -> routine.attach(loop, owner),
         routine::round);
-  }
-
-  @Override
-  public Future<JobInfo> info() {
-    return clientContext.call(() -> parts.keys().report().map(JobReport::info));
-  }
-
-  @Override
-  public Future<Boolean> isPaused() {
-    return clientContext.call(() -> parts.keys().report().map(JobReport::isPaused));
-  }
-
-  @Override
-  public Future<Long> pausedAtMillis() {
-    return clientContext.call(() -> parts.keys().report().map(JobReport::pausedAtMillis));
-  }
-
-  @Override
-  public Future<Void> runNow() {
-    return apply(new JobAction.RunNow(false, null));
-  }
-
-  @Override
-  public Future<Void> runAgain() {
-    return apply(new JobAction.RunNow(true, null));
-  }
-
-  @Override
-  public Future<Void> runAgain(long lastDoneMillis) {
-    return apply(new JobAction.RunNow(true, lastDoneMillis));
-  }
-
-  @Override
-  public Future<Void> pause() {
-    return apply(new JobAction.Pause());
-  }
-
-  @Override
-  public Future<Void> resume() {
-    return apply(new JobAction.Resume());
-  }
-
-  private Future<Void> apply(JobAction action) {
-    return clientContext.call(() -> parts.keys().apply(action));
   }
 }

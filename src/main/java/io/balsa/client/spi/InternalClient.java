@@ -16,8 +16,8 @@ import io.balsa.client.WatchStream;
 import io.balsa.client.core.Deadline;
 import io.balsa.client.core.Scheduler;
 import io.balsa.client.core.VertxScheduler;
-import io.balsa.client.job.JobAction;
 import io.balsa.client.job.JobReport;
+import io.balsa.client.job.NamedJob;
 import io.balsa.client.lease.KeptLease;
 import io.balsa.client.link.Link;
 import io.balsa.client.lock.StandingLease;
@@ -145,6 +145,9 @@ public interface InternalClient extends BalsaClient {
   QueueElection election(String name);
 
   @Override
+  NamedJob job(String name);
+
+  @Override
   PeriodicJob job(String name, JobOptions options);
 
   /**
@@ -186,12 +189,6 @@ public interface InternalClient extends BalsaClient {
 
   /** Lists the jobs like {@link #jobs}, and includes operators' commands such as a pause. */
   Future<List<JobReport>> jobReports();
-
-  /** Reads one job, and needs no permission on other jobs. */
-  Future<JobReport> jobReport(String name);
-
-  /** Applies an operator's command to a job whose schedule the caller does not know. */
-  Future<Void> controlJob(String name, JobAction action);
 
   /** Returns a counter that is stored in the given key. */
   Counter counterAt(String key);

@@ -209,7 +209,7 @@ class RxDisposalTest {
   }
 
   private static JobInfo info(String job) {
-    return await(member.client().job(job, DAY_MILLIS).info());
+    return await(member.client().job(job).info());
   }
 
   @ParameterizedTest

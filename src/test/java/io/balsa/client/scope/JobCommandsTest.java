@@ -41,7 +41,7 @@ class JobCommandsTest {
   }
 
   private JobReport report() {
-    return cluster.await(operator.jobReport("j"));
+    return cluster.await(operator.job("j").report());
   }
 
   @Test

@@ -66,7 +66,7 @@ class JobTest {
   }
 
   private JobInfo info() {
-    return cluster.await(other.job("j", YEAR).info());
+    return cluster.await(other.job("j").info());
   }
 
   private long revision() {

@@ -123,12 +123,12 @@ class PollingFallbackTest {
   @Test
   void aJobNoticesACommand() {
     refuseWatches();
-    cluster.await(other.job("n", YEAR).pause());
+    cluster.await(other.job("n").pause());
     Promise<Void> ran = Promise.promise();
     client.job("n", YEAR).schedule(run -> Future.succeededFuture(ran.tryComplete()));
     cluster.advance(60_000);
 
-    cluster.await(other.job("n", YEAR).resume());
+    cluster.await(other.job("n").resume());
 
     assertThat(cluster.millisUntil(ran.future())).isLessThan(5_500);
     assertThat(log.count("WARN")).isOne();

@@ -76,7 +76,7 @@ class JobButtonsTest {
       member.job("a" + i, time -> null).schedule(runs::add);
     }
     until(() -> member.jobs().size() == others + 1);
-    member.job("z", time -> null).pause();
+    member.job("z").pause();
     member.put("balsa/job/a0/done", "no time");
     browser.go(url);
     browser.await("1 job has a warning · 1 job is paused");
