@@ -5,6 +5,7 @@ import io.balsa.client.BalsaClient;
 import io.balsa.client.BalsaClientOptions;
 import io.balsa.client.DeleteOptions;
 import io.balsa.client.DeleteResult;
+import io.balsa.client.ErrorKinds;
 import io.balsa.client.GetOptions;
 import io.balsa.client.JobOptions;
 import io.balsa.client.MachineInfo;
@@ -13,6 +14,7 @@ import io.balsa.client.PutResult;
 import io.balsa.client.WatchEvent;
 import io.balsa.client.WatchOptions;
 import io.balsa.client.core.CallCancellation;
+import io.balsa.client.core.ClientErrors;
 import io.balsa.client.spi.InternalClient;
 import io.balsa.machine.MachineType;
 import io.vertx.core.Future;
@@ -265,6 +267,46 @@ public class BalsaStore implements AutoCloseable {
   /** Asynchronous variant of {@link #put(String, byte[], Duration)}. */
   public CompletionStage<Long> putAsync(String key, byte[] value, Duration ttl) {
     return writeExpiring(key, Buffer.buffer(value), ttl).stage();
+  }
+
+  /**
+   * Works like {@link #put(String, String, Duration)} if the key does not exist, and returns
+   * whether it has written the key. An existing key keeps its value and its expiry.
+   *
+   * @throws io.balsa.client.OutcomeUnknownException if the response is lost. A second call would
+   *     then return false even if the first has written the key, so use a {@linkplain #exactlyOnce
+   *     session}, which finds out the outcome
+   */
+  public boolean putIfMissing(String key, String value, Duration ttl) {
+    return writeIfMissing(key, Buffer.buffer(value), ttl).get();
+  }
+
+  /** Asynchronous variant of {@link #putIfMissing(String, String, Duration)}. */
+  public CompletionStage<Boolean> putIfMissingAsync(String key, String value, Duration ttl) {
+    return writeIfMissing(key, Buffer.buffer(value), ttl).stage();
+  }
+
+  /** Works like {@link #putIfMissing(String, String, Duration)} for a binary value. */
+  public boolean putIfMissing(String key, byte[] value, Duration ttl) {
+    return writeIfMissing(key, Buffer.buffer(value), ttl).get();
+  }
+
+  /** Asynchronous variant of {@link #putIfMissing(String, byte[], Duration)}. */
+  public CompletionStage<Boolean> putIfMissingAsync(String key, byte[] value, Duration ttl) {
+    return writeIfMissing(key, Buffer.buffer(value), ttl).stage();
+  }
+
+  private Call<Boolean> writeIfMissing(String key, Buffer value, Duration ttl) {
+    Buffer name = Buffer.buffer(key);
+    PutOptions options = new PutOptions().setIfExists(false).setTtlSeconds(Ttl.seconds(ttl));
+    return write(
+        () -> client.put(name, value, options).map(true).recover(BalsaStore::falseIfUnmet));
+  }
+
+  private static Future<Boolean> falseIfUnmet(Throwable failure) {
+    return ClientErrors.is(failure, ErrorKinds.PRECONDITION_FAILED)
+        ? Future.succeededFuture(false)
+        : Future.failedFuture(failure);
   }
 
   private Call<Long> writeExpiring(String key, Buffer value, Duration ttl) {

@@ -210,6 +210,10 @@ final class JdkCalls {
     store.put("expiring", "text", LONG);
     store.put("expiring", new byte[1], LONG);
     done(store.putAsync("expiring", "text", LONG), store.putAsync("expiring", new byte[1], LONG));
+    use(store.putIfMissing("expiring", "text", LONG), store.putIfMissing("expiring", VALUE, LONG));
+    done(
+        store.putIfMissingAsync("expiring", "text", LONG),
+        store.putIfMissingAsync("expiring", VALUE, LONG));
     done(done(store.leaseAsync(LONG)).closeAsync());
     done(store.exactlyOnce(LONG).closeAsync());
     done(store.exactlyOnceAsync(LONG)).close();

@@ -5,7 +5,9 @@ import static io.balsa.protocol.RequestKind.PUT;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.client.BalsaClient;
+import io.balsa.client.OutcomeUnknownException;
 import io.balsa.client.PutOptions;
+import io.balsa.client.PutResult;
 import io.balsa.client.RefusedException;
 import io.balsa.client.faulty.FaultyLink;
 import io.balsa.kit.Seed;
@@ -169,6 +171,27 @@ class ExpiringPutTest {
             RefusedException.class,
             refusal -> assertThat(refusal.kind()).isEqualTo("precondition-failed"));
     assertExpiresAfter(30_000);
+  }
+
+  @Test
+  void aPutIfMissingWhoseResponseIsLostIsNotRefusedBecauseOfItsOwnKey() {
+    link.nextWrites(FaultyLink.Fault.NO_ANSWER);
+
+    assertThat(cluster.failure(client.put("balsa/k", "v", ttl(60).setIfExists(false))))
+        .isInstanceOf(OutcomeUnknownException.class);
+
+    assertThat(cluster.await(other.get("balsa/k")).leaseId()).isNotNull();
+  }
+
+  @Test
+  void aSessionFindsOutThatItsPutIfMissingHasWrittenTheKey() {
+    BalsaClient session = cluster.await(client.exactlyOnce(30));
+    link.nextWrites(FaultyLink.Fault.NO_ANSWER);
+
+    PutResult put = cluster.await(session.put("balsa/k", "v", ttl(60).setIfExists(false)));
+
+    assertThat(put.version()).isOne();
+    assertThat(link.sent(PUT)).isEqualTo(2);
   }
 
   @ParameterizedTest
