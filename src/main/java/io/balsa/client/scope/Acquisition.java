@@ -302,7 +302,7 @@ public final class Acquisition {
 
   /** Returns true only the first time, and only if the holder is still at work. */
   boolean becomeOverdue() {
-    return !state.isOverdue() && report(HoldState::overdue).isAtWork();
+    return !state.closing().isOverdue() && report(HoldState::overdue).isAtWork();
   }
 
   boolean needsLease() {

@@ -24,8 +24,6 @@ import io.balsa.client.RefusedException;
  * @param stop the first reason to stop, or null
  * @param cancellation the first cancellation, which starts the work's time to stop, or null
  * @param loss why the lock was lost before its release, or null
- * @param isLeftToVerticle whether this is a verticle's {@code withLock}
- * @param isOverdue whether a close or an undeployment has stopped waiting for the holder
  */
 public record HoldState(
     Phase phase,
@@ -36,12 +34,11 @@ public record HoldState(
     Cancellation cancellation,
     BalsaException loss,
     Attention attention,
-    boolean isLeftToVerticle,
-    boolean isOverdue) {
+    Closing closing) {
   /** The initial state of a lock that the application releases itself. */
   static final HoldState BARE =
       new HoldState(
-          Phase.WAITING, 0, 0, Access.AS_GRANTED, null, null, null, Attention.NONE, false, false);
+          Phase.WAITING, 0, 0, Access.AS_GRANTED, null, null, null, Attention.NONE, Closing.NONE);
 
   /** The initial state of a scoped call, which runs work under the lock and then releases it. */
   static final HoldState SCOPED = BARE.withUse(Phase.WAITING, 1, 0, Access.AS_GRANTED);
@@ -81,6 +78,16 @@ public record HoldState(
     /** The work has a future that completes at a stop, so it notices any stop. */
     LISTENS,
     NOTICED
+  }
+
+  /**
+   * How a close or an undeployment treats the holder.
+   *
+   * @param isLeftToVerticle whether this is a verticle's {@code withLock}
+   * @param isOverdue whether the close has stopped waiting for the holder
+   */
+  record Closing(boolean isLeftToVerticle, boolean isOverdue) {
+    static final Closing NONE = new Closing(false, false);
   }
 
   /** What a work counts as. Each API maps this to its own results and exceptions. */
@@ -135,12 +142,12 @@ public record HoldState(
    * Vert.x closes, until its verticle has stopped.
    */
   HoldState leftToVerticle() {
-    return withShutdown(true, isOverdue);
+    return with(new Closing(true, closing.isOverdue()));
   }
 
   /** A close or an undeployment has stopped waiting for the holder. */
   HoldState overdue() {
-    return withShutdown(isLeftToVerticle, true);
+    return with(new Closing(closing.isLeftToVerticle(), true));
   }
 
   /** A close has waited in vain for a bare lock, whose holder may still be running. */
@@ -304,7 +311,7 @@ public record HoldState(
 
   /** Returns whether a closing Vert.x cancels the work before it stops the verticles. */
   boolean isBackgroundWork() {
-    return !isLeftToVerticle && !isBare();
+    return !closing.isLeftToVerticle() && !isBare();
   }
 
   /**
@@ -312,7 +319,7 @@ public record HoldState(
    * a loss to an overdue holder, which may nevertheless still be running.
    */
   boolean needsLease() {
-    return isAtWork() || (isOverdue && isInUse());
+    return isAtWork() || (closing.isOverdue() && isInUse());
   }
 
   /** Returns whether the work has ended, or will never begin. */
@@ -332,46 +339,18 @@ public record HoldState(
     return next == attention ? this : withSignals(stop, cancellation, loss, next);
   }
 
+  private HoldState with(Closing next) {
+    return new HoldState(phase, works, keepers, access, stop, cancellation, loss, attention, next);
+  }
+
   private HoldState withUse(Phase phase, int works, int keepers, Access access) {
     return new HoldState(
-        phase,
-        works,
-        keepers,
-        access,
-        stop,
-        cancellation,
-        loss,
-        attention,
-        isLeftToVerticle,
-        isOverdue);
+        phase, works, keepers, access, stop, cancellation, loss, attention, closing);
   }
 
   private HoldState withSignals(
       Stop stop, Cancellation cancellation, BalsaException loss, Attention attention) {
     return new HoldState(
-        phase,
-        works,
-        keepers,
-        access,
-        stop,
-        cancellation,
-        loss,
-        attention,
-        isLeftToVerticle,
-        isOverdue);
-  }
-
-  private HoldState withShutdown(boolean isLeftToVerticle, boolean isOverdue) {
-    return new HoldState(
-        phase,
-        works,
-        keepers,
-        access,
-        stop,
-        cancellation,
-        loss,
-        attention,
-        isLeftToVerticle,
-        isOverdue);
+        phase, works, keepers, access, stop, cancellation, loss, attention, closing);
   }
 }

@@ -339,8 +339,7 @@ class HoldOrdersTest {
           old.cancellation(),
           loss,
           attention,
-          old.isLeftToVerticle(),
-          old.isOverdue());
+          old.closing());
     }
   }
 
