@@ -68,7 +68,8 @@ public class Latch {
   }
 
   private Call<Void> opening() {
-    return loop.<Void>open(abandoned -> latch.await(abandoned).mapEmpty(), null).endless();
+    return loop.<Void>open(abandoned -> latch.await(abandoned).mapEmpty(), null)
+        .waitingForOthers(Long.MAX_VALUE);
   }
 
   /** Waits until the latch is open; returns false if it is still closed after this time. */
@@ -84,6 +85,6 @@ public class Latch {
   private Call<Boolean> opening(Duration wait) {
     long nanos = TimeUnit.NANOSECONDS.convert(wait);
     return loop.<Boolean>open(abandoned -> loop.within(nanos, abandoned, latch::await), null)
-        .waiting(nanos);
+        .waitingForOthers(nanos);
   }
 }
