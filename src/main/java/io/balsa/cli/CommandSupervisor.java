@@ -9,7 +9,8 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeoutException;
 import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Collectors;
 
@@ -57,7 +58,10 @@ final class CommandSupervisor {
         lost.thenRunAsync(tree::kill, CompletableFuture.delayedExecutor(killMillis, MILLISECONDS));
     Process child = tree.child();
     CompletableFuture<?> exitOrLoss = anyOf(child.onExit(), lost);
-    watchUntil(anyOf(exitOrLoss, signals.first()));
+    CompletableFuture<?> exitOrStop = anyOf(exitOrLoss, signals.first());
+    while (!isDoneWithin(exitOrStop, SECONDS.toMillis(SEARCH_SECONDS))) {
+      tree.watch();
+    }
     if (!exitOrLoss.isDone() && isCtrlC()) {
       tree.search(); // A shell may die of the signal, and so hide its worker.
       awaitAfterCtrlC(anyOf(exitOrLoss, signals.second()));
@@ -74,11 +78,13 @@ final class CommandSupervisor {
     return child.waitFor();
   }
 
-  private void watchUntil(CompletableFuture<?> end) throws InterruptedException {
-    CountDownLatch ended = new CountDownLatch(1);
-    var _ = end.whenComplete((_, _) -> ended.countDown());
-    while (!ended.await(SEARCH_SECONDS, SECONDS)) {
-      tree.watch();
+  private static boolean isDoneWithin(CompletableFuture<?> future, long millis)
+      throws InterruptedException {
+    try {
+      future.get(millis, MILLISECONDS);
+      return true;
+    } catch (ExecutionException | TimeoutException _) {
+      return future.isDone();
     }
   }
 
@@ -90,9 +96,8 @@ final class CommandSupervisor {
   }
 
   /** Java cannot tell Ctrl-C from a {@code kill -INT} that has reached only this process. */
-  private void awaitAfterCtrlC(CompletableFuture<?> end) {
-    end.copy().completeOnTimeout(null, CTRL_C_NOTICE_MILLIS, MILLISECONDS).join();
-    if (!end.isDone()) {
+  private void awaitAfterCtrlC(CompletableFuture<?> end) throws InterruptedException {
+    if (!isDoneWithin(end, CTRL_C_NOTICE_MILLIS)) {
       err.println(
           "balsa: took SIGINT for Ctrl-C, and waits for the command: repeat it to send SIGTERM");
     }
@@ -117,11 +122,9 @@ final class CommandSupervisor {
    * A script can trap a signal to the process group and exit with any code, before the JVM has
    * reported the same signal. That matters only if the script has left a process behind.
    */
-  private boolean isStopLate() {
-    if (!tree.search().isEmpty()) {
-      anyOf(signals.first(), lost).completeOnTimeout(null, LATE_SIGNAL_MILLIS, MILLISECONDS).join();
-    }
-    return isStopping();
+  private boolean isStopLate() throws InterruptedException {
+    long millis = tree.search().isEmpty() ? 0 : LATE_SIGNAL_MILLIS;
+    return isDoneWithin(anyOf(signals.first(), lost), millis);
   }
 
   private void stopRemaining(CompletableFuture<Void> killed) {
