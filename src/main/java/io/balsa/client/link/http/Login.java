@@ -35,8 +35,7 @@ final class Login {
   private Future<String> token; // Null while there is none; has null where none is needed.
   // A request that has failed over must not wait for the endpoint that it left. Nor may it start a
   // login of its own, because each costs a member a password hash.
-  private final Map<Endpoint, Future<String>> pending = new HashMap<>();
-  private final Map<Endpoint, Attempt<String>> attempts = new HashMap<>(); // Confined to home.
+  private final Map<Endpoint, Future<Attempt<String>>> pending = new HashMap<>();
 
   private Login(Vertx vertx, Connections connections, String user, Ask ask, String hint) {
     this.vertx = vertx;
@@ -74,7 +73,10 @@ final class Login {
       present =
           token != null
               ? token
-              : pending.computeIfAbsent(endpoint, _ -> get(endpoint, limitMillis));
+              : pending
+                  .computeIfAbsent(endpoint, _ -> startAtHome(endpoint, limitMillis))
+                  .compose(Attempt::outcome)
+                  .recover(Login::beforeSending);
     }
     if (present.succeeded()) {
       return present;
@@ -104,38 +106,35 @@ final class Login {
             ask.body());
   }
 
-  private Future<String> get(Endpoint endpoint, long limitMillis) {
-    Promise<String> promise = Promise.promise();
+  private Future<Attempt<String>> startAtHome(Endpoint endpoint, long limitMillis) {
+    Promise<Attempt<String>> started = Promise.promise();
     home.runOnContext(
-        none -> {
+        _ -> {
           Attempt<String> attempt = start(endpoint, limitMillis);
-          attempts.put(endpoint, attempt);
-          attempt
-              .outcome()
-              .onComplete(
-                  outcome -> {
-                    attempts.remove(endpoint, attempt);
-                    settle(endpoint, outcome);
-                    if (outcome.succeeded()) {
-                      promise.complete(outcome.result());
-                    } else {
-                      Fault fault = ((FaultException) outcome.cause()).fault();
-                      promise.fail(new FaultException(fault.beforeSending()));
-                    }
-                  });
+          attempt.outcome().onComplete(outcome -> settle(endpoint, outcome));
+          started.complete(attempt);
         });
-    return promise.future();
+    return started.future();
+  }
+
+  private static Future<String> beforeSending(Throwable failure) {
+    Fault fault = ((FaultException) failure).fault();
+    return Future.failedFuture(new FaultException(fault.beforeSending()));
   }
 
   /** Gives up a login on a connection that is silent: all calls wait for it. */
   void abandon(Endpoint endpoint, HttpConnection silent) {
     home.runOnContext(
-        none -> {
-          Attempt<String> attempt = attempts.get(endpoint);
+        _ -> {
+          Attempt<String> attempt = runningAttempt(endpoint);
           if (attempt != null && silent.equals(attempt.connection())) {
             attempt.abandon(Fault.silent(endpoint));
           }
         });
+  }
+
+  private synchronized Attempt<String> runningAttempt(Endpoint endpoint) {
+    return pending.getOrDefault(endpoint, Future.succeededFuture()).result();
   }
 
   /** A token counts at once, although another login may still wait for a silent endpoint. */
