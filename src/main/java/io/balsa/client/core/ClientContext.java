@@ -47,6 +47,10 @@ public final class ClientContext {
     usualStart = isStarting ? Deadline.in(USUAL_START_MILLIS, scheduler) : null;
   }
 
+  public boolean isStarting() {
+    return usualStart != null;
+  }
+
   /** Whether a call that begins now is expected to fail, because its member has just started. */
   public boolean isInUsualStart() {
     Deadline limit = usualStart;

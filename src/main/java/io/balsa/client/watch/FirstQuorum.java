@@ -27,7 +27,6 @@ public final class FirstQuorum {
 
   private final Watches watches;
   private final Channel channel;
-  private volatile boolean isPending;
 
   /** Creates the state of a client that waits for nothing, until {@link #expect} is called. */
   public FirstQuorum(Watches watches) {
@@ -42,7 +41,6 @@ public final class FirstQuorum {
    * @param firstLeader begins the reading; the member would log each earlier read as timed out
    */
   public void expect(Future<Void> firstLeader) {
-    isPending = true;
     ClientContext context = channel.context();
     context.setStarting(true);
     Supplier<Future<Void>> read =
@@ -53,17 +51,16 @@ public final class FirstQuorum {
 
   /** Lets subscriptions fail without a quorum from now on. */
   public void stopWaiting() {
-    isPending = false;
     channel.context().setStarting(false);
   }
 
   public boolean isPending() {
-    return isPending;
+    return channel.context().isStarting();
   }
 
   /** Opens a watch, whose outage limit also limits its wait for the first quorum. */
   public Future<WatchStream> watch(WatchOptions options) {
-    if (!isPending) {
+    if (!isPending()) {
       return watches.watch(options);
     }
     WatchOptions copy = new WatchOptions(options);
@@ -92,7 +89,7 @@ public final class FirstQuorum {
     AtomicBoolean hasWarned = new AtomicBoolean();
     Supplier<Future<T>> attempt =
         () -> {
-          wasEarly.set(isPending);
+          wasEarly.set(isPending());
           return request
               .get()
               .andThen(
@@ -119,6 +116,6 @@ public final class FirstQuorum {
   }
 
   private boolean isWaiting(Throwable failure, Future<?> abandoned) {
-    return isPending && ClientErrors.isTemporary(failure) && !abandoned.isComplete();
+    return isPending() && ClientErrors.isTemporary(failure) && !abandoned.isComplete();
   }
 }
