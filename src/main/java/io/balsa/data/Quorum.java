@@ -2,6 +2,9 @@ package io.balsa.data;
 
 /** Defines the majority of a cluster's voters, such as two of three, or three of four. */
 public final class Quorum {
+  /** Instances that start together find each other within this time, so it merits no warning. */
+  public static final long USUAL_START_MILLIS = 30_000;
+
   private Quorum() {}
 
   /** Returns the smallest number of voters that is a majority. */

@@ -2,6 +2,7 @@ package io.balsa.client.core;
 
 import io.balsa.bus.MachineThreads;
 import io.balsa.client.RefusedException;
+import io.balsa.data.Quorum;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import java.util.ArrayList;
@@ -19,8 +20,7 @@ import java.util.function.Supplier;
  * context.
  */
 public final class ClientContext {
-  /** Instances that start together find each other within this time, so it merits no warning. */
-  public static final long USUAL_START_MILLIS = 30_000;
+  public static final long USUAL_START_MILLIS = Quorum.USUAL_START_MILLIS;
 
   private final Scheduler scheduler;
   private final List<Object> retained = new ArrayList<>(1);

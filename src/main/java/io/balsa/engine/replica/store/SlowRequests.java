@@ -1,5 +1,6 @@
 package io.balsa.engine.replica.store;
 
+import io.balsa.data.Quorum;
 import io.balsa.engine.replica.replication.Proposals;
 import io.balsa.engine.replica.state.ReplicaPart;
 import io.balsa.engine.replica.state.ReplicaState;
@@ -15,8 +16,8 @@ import org.slf4j.LoggerFactory;
  * disk, until a majority had the entry, and until it was applied here. The parts add up to the
  * whole. At most a few lines a second; the next line after that counts the others.
  *
- * <p>Requests that have waited for the member's first leader are not logged, because every start
- * has that wait.
+ * <p>During the {@linkplain Quorum#USUAL_START_MILLIS usual start}, requests that have waited for
+ * the member's first leader are not logged, because every start has that wait.
  */
 public final class SlowRequests implements ReplicaPart {
   private static final Logger LOG = LoggerFactory.getLogger(SlowRequests.class);
@@ -29,6 +30,7 @@ public final class SlowRequests implements ReplicaPart {
   private final ReplicaState state;
   private final String member;
   private final long limitNanos;
+  private final long createdNanos;
   private final Deque<DiskWait> diskWaits = new ArrayDeque<>(); // The newest ones, oldest first.
   private long secondNanos; // When the present second began.
   private int lines; // In it.
@@ -40,7 +42,8 @@ public final class SlowRequests implements ReplicaPart {
     this.state = state;
     this.member = Long.toHexString(state.self());
     this.limitNanos = state.options().slowRequestNanos;
-    this.secondNanos = state.nowNanos();
+    this.createdNanos = state.nowNanos();
+    this.secondNanos = createdNanos;
   }
 
   /** The disk has just made a part of the log durable, and took that long. */
@@ -94,7 +97,8 @@ public final class SlowRequests implements ReplicaPart {
 
   private boolean isSlow(long sinceNanos, long nowNanos) {
     boolean isOfStart = startNanos.isPresent() && sinceNanos - startNanos.getAsLong() <= 0;
-    return nowNanos - sinceNanos > limitNanos && !isOfStart;
+    boolean isUsual = isOfStart && millis(nowNanos - createdNanos) < Quorum.USUAL_START_MILLIS;
+    return nowNanos - sinceNanos > limitNanos && !isUsual;
   }
 
   private void log(String what, String kind, long queue, long disk, long quorum, long apply) {

@@ -104,6 +104,19 @@ class SlowRequestsTest {
   }
 
   @Test
+  void aRequestIsLoggedIfTheFirstLeaderIsStillMissingAfterThirtySeconds() {
+    solo.ticks(290);
+    solo.ask(write("usual", "v"), 700);
+    solo.ticks(8);
+    assertThat(lines()).isEmpty();
+
+    solo.ask(write("overdue", "v"), 700);
+    solo.ticks(8);
+
+    assertThat(lines()).singleElement().asString().contains("request timed out");
+  }
+
+  @Test
   void fewAreLoggedInASecondAndTheOthersCounted() {
     solo.leader(2, 1);
     for (int i = 0; i < 9; i++) {
