@@ -16,8 +16,8 @@ import java.util.function.Supplier;
 
 /**
  * A future that a virtual-thread verticle can await with a timeout, as it can all futures that are
- * derived from this one. Before Vert.x 5.2.4, a verticle never runs again if an ordinary future
- * completes after such a wait has expired, and an application's BOM may choose such a release.
+ * derived from it. Before Vert.x 5.2.4, a verticle never runs again if an ordinary future completes
+ * after such a wait has expired, and an application's BOM may choose such a release.
  *
  * <p>This class extends Vert.x's own implementation, because {@code compose} accepts no other.
  */
@@ -55,7 +55,7 @@ public sealed class AwaitableFuture<T> extends FutureImpl<T>
     }
   }
 
-  /** Unlike Vert.x's own method, this one also leaves no listener behind when the time is up. */
+  /** Leaves no listener behind when the time is up, unlike Vert.x's own {@code await}. */
   @Override
   public T await(long timeout, TimeUnit unit) throws TimeoutException {
     if (!isComplete()) {

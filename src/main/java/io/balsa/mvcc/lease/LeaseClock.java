@@ -197,7 +197,7 @@ public final class LeaseClock {
         // Rounded up: what is recorded must not be less than there is.
         long left = Math.max(1, timer.dueNanos - nowNanos);
         due.add(new Due(timer.id, timer.renewals, (left - 1) / NANOS_PER_SECOND + 1));
-        // The next record is planned when this one is in the log. If the record of a used grace
+        // The next record is planned when this record is in the log. If the record of a used grace
         // is lost, it is repeated soon, because the next leader would give another grace.
         long again = timer.dueNanos - nowNanos <= 0 ? periods.retry() : periods.checkpoint();
         timer.wakeNanos = nowNanos + Math.min(again, timer.endNanos - nowNanos);
