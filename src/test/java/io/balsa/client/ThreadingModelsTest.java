@@ -135,6 +135,50 @@ class ThreadingModelsTest {
     assertSeesInOrder(write("/"));
   }
 
+  @ParameterizedTest
+  @EnumSource
+  void theCodeThatReceivesAWatchCanWaitForItsFirstEvents(Transport transport) {
+    List<PutResult> writes = write("/");
+    long first = writes.stream().mapToLong(PutResult::revision).min().orElseThrow();
+    BalsaClient client = connect(transport);
+    WatchOptions past = WatchOptions.ofPrefix(name).setFrom(first);
+    Promise<WatchEvent> handled = Promise.promise();
+    Function<WatchEvent, Object> revision =
+        event -> {
+          handled.tryComplete(event);
+          return event.revision();
+        };
+
+    await(
+        verticle.run(
+            () ->
+                client
+                    .watch(past)
+                    .compose(
+                        watch -> {
+                          read(watch, revision);
+                          return then(handled.future(), Future::succeededFuture);
+                        })));
+
+    assertSeesInOrder(writes);
+  }
+
+  @Test
+  void theCodeThatFollowsAMirrorsFirstLoadCanWaitForAChange() {
+    Promise<WatchEvent> changed = Promise.promise();
+    MirrorStream mirror = verticle.run(() -> member.client().mirror(WatchOptions.ofPrefix(name)));
+    Supplier<Future<Void>> change =
+        () ->
+            then(
+                Future.all(member.client().put(name, "v"), changed.future()),
+                Future::succeededFuture);
+    Future<Void> done = verticle.run(() -> mirror.synced().compose(_ -> change.get()));
+
+    mirror.handler(changed::complete);
+
+    await(done);
+  }
+
   @Test
   void aScanEndsAfterItsLastItemIsHandled() {
     write("/");

@@ -37,6 +37,27 @@ public sealed class AwaitableFuture<T> extends FutureImpl<T>
     return isInVirtualVerticle() ? of(source) : source;
   }
 
+  /**
+   * Works like {@link #ifVirtual}, and reports a success in a task of its own. Otherwise a listener
+   * that awaits would suspend the code that has completed the source.
+   */
+  public static <T> Future<T> inOwnTaskIfVirtual(Future<T> source) {
+    if (!isInVirtualVerticle()) {
+      return source;
+    }
+    ContextInternal caller = ContextInternal.current();
+    AwaitableFuture<T> future = new AwaitableFuture<>(caller);
+    source.onComplete(
+        (result, failure) -> {
+          if (failure == null) {
+            caller.runOnContext(_ -> future.tryComplete(result));
+          } else {
+            future.tryFail(failure);
+          }
+        });
+    return future;
+  }
+
   private static boolean isInVirtualVerticle() {
     ContextInternal caller = Thread.currentThread().isVirtual() ? ContextInternal.current() : null;
     return caller != null && caller.threadingModel() == ThreadingModel.VIRTUAL_THREAD;

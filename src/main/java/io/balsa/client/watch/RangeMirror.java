@@ -166,13 +166,13 @@ final class RangeMirror extends LazyStream<WatchEvent, WatchEvent, MirrorStream>
   // ---- Watching
 
   private void watch(long from) {
-    synced.tryComplete();
     boolean mayHaveBacklog = readRevision != NOW;
     readRevision = from - 1;
     recovery
         .open(new WatchOptions(options).setFrom(from), canPoll)
         .onSuccess(opened -> opened(opened, mayHaveBacklog))
         .onFailure(this::failed);
+    synced.tryComplete(); // Last, because a listener on a virtual thread may await a change.
   }
 
   private void opened(ResumingWatch opened, boolean mayHaveBacklog) {

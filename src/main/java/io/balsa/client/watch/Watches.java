@@ -3,6 +3,7 @@ package io.balsa.client.watch;
 import io.balsa.client.MirrorStream;
 import io.balsa.client.WatchOptions;
 import io.balsa.client.WatchStream;
+import io.balsa.client.core.AwaitableFuture;
 import io.balsa.client.core.ClientContext;
 import io.balsa.client.core.ClientErrors;
 import io.balsa.client.core.Scheduler;
@@ -51,7 +52,9 @@ public final class Watches {
    * stream's scheduler.
    */
   public Future<WatchStream> watch(WatchOptions options, Consumer<String> onLoss) {
-    return admit(options, onLoss, false, null).map(watch -> watch);
+    // The link opens the watch while it handles an event, and delivers no other until that is done.
+    return AwaitableFuture.inOwnTaskIfVirtual(admit(options, onLoss, false, null))
+        .map(watch -> watch);
   }
 
   /**
