@@ -56,6 +56,7 @@ final class Exchange extends InboundCall implements LongAnswer.Call {
   private static final int TOO_MANY_REQUESTS = 429;
   private static final int INTERNAL_ERROR = 500;
   private static final int SHORT_BODY_BYTES = 4 << 10;
+  private static final long LINGER_MILLIS = 1_000;
   private static final int CLIENT_GONE = 499;
   private static final long HTTP2_NO_ERROR = 0; // RFC 9113 §8.1: answered before the body ended.
 
@@ -238,7 +239,7 @@ final class Exchange extends InboundCall implements LongAnswer.Call {
     long length =
         declared == null ? 0 : Fields.wholeNumber("Content-Length", declared, 0, Long.MAX_VALUE);
     if (length > bytesMax) {
-      throw tooLarge(what, bytesMax);
+      throw tooLarge(what, bytesMax, Long.toString(length));
     }
     if (awaitsContinue()) {
       holdSlow(length); // Before the invitation: an invited body must not be refused.
@@ -490,13 +491,11 @@ final class Exchange extends InboundCall implements LongAnswer.Call {
 
   private void stopReading() {
     refusedTooMuch = true;
-    if (request.version() != HttpVersion.HTTP_2) {
-      request.handler(null);
-      abort();
-      return;
-    }
     request.pause(); // The client can send no more than its window.
-    if (answered != null) {
+    if (request.version() != HttpVersion.HTTP_2) {
+      // A close fails the client's next write, and it would then drop the refusal unread.
+      loop.vertx().setTimer(LINGER_MILLIS, _ -> abort());
+    } else if (answered != null) {
       resetOnceAnswered();
     }
   }
@@ -506,9 +505,10 @@ final class Exchange extends InboundCall implements LongAnswer.Call {
     answered.onSuccess(none -> response.reset(HTTP2_NO_ERROR));
   }
 
-  private ProblemException tooLarge(String what, int bytesMax) {
+  private ProblemException tooLarge(String what, int bytesMax, String found) {
     return new ProblemException(
-        Problem.tooLarge("body: " + what + " may have at most " + bytesMax + " bytes"));
+        Problem.tooLarge(
+            "body: " + what + " may have at most " + bytesMax + " bytes, but has " + found));
   }
 
   /** Collects the body. */
@@ -536,7 +536,7 @@ final class Exchange extends InboundCall implements LongAnswer.Call {
             long size = (long) chunk.length() + unreadBytes();
             if (size > bytesMax) {
               skip(unreadBytes());
-              throw tooLarge(what, bytesMax);
+              throw tooLarge(what, bytesMax, "more");
             }
             if (!isInvited() && (size == declared || size <= SHORT_BODY_BYTES)) {
               hold(chunk.length()); // The last or a small chunk does not count as slow.

@@ -150,7 +150,9 @@ class BatchTest {
 
     assertProblem(post(put.repeat(129)), 413, "body: a batch may have at most 128 calls");
     assertProblem(
-        post(put + " ".repeat(256 << 10)), 413, "body: a batch may have at most 262144 bytes");
+        post(put + " ".repeat(256 << 10)),
+        413,
+        "body: a batch may have at most 262144 bytes, but has " + ((256 << 10) + put.length()));
     assertThat(post(put, "Origin: http://elsewhere.example").status()).isEqualTo(403);
     assertThat(post(put, "Idempotency-Key: 7f-1").status()).isEqualTo(400);
     assertThat(server.replica.requests).isEmpty();

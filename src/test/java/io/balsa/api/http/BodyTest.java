@@ -9,6 +9,7 @@ import io.balsa.kit.TempVertx;
 import io.vertx.core.Vertx;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -37,7 +38,10 @@ class BodyTest {
   void takesChunkedBodiesUpToTheLimit() {
     assertThat(putChunked("a", 1, 1, LIMIT - 2).status()).isEqualTo(200);
     assertThat(client.send("GET", "/v1/kv/a").body()).hasSize(LIMIT);
-    assertProblem(putChunked("b", LIMIT, 1), 413, "body: the value may have at most 1000 bytes");
+    assertProblem(
+        putChunked("b", LIMIT, 1),
+        413,
+        "body: the value may have at most 1000 bytes, but has more");
     assertThat(putChunked("c").status()).isEqualTo(200);
     assertThat(client.send("GET", "/v1/kv/c").body()).isEmpty();
   }
@@ -101,13 +105,16 @@ class BodyTest {
   }
 
   @Test
-  void doesNotListenForEverToARefusedBody() {
+  void doesNotListenForEverToARefusedBodyButLeavesTimeToReadTheRefusal() {
+    long startNanos = System.nanoTime();
     client.write("PUT", "/v1/kv/a", null, "Transfer-Encoding: chunked");
     try {
       for (int i = 0; i < 100_000; i++) {
         client.write(chunk(LIMIT));
       }
     } catch (UncheckedIOException closedByServer) {
+      assertThat(Duration.ofNanos(System.nanoTime() - startNanos))
+          .isGreaterThan(Duration.ofMillis(900));
       return;
     }
     throw new AssertionError("the server took 100 MB of a body of at most 1,000 bytes");

@@ -275,7 +275,7 @@ class KeyResourceTest {
     assertProblem(
         client.send("PUT", "/v1/kv/b", new byte[1_572_865]),
         413,
-        "body: the value may have at most 1572864 bytes");
+        "body: the value may have at most 1572864 bytes, but has 1572865");
     assertThat(client.send("GET", "/v1/kv/b").status()).isEqualTo(404);
   }
 
