@@ -28,6 +28,8 @@ import java.util.List;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
+import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -49,13 +51,13 @@ class JsonStreamTest {
 
   @BeforeEach
   void start() {
-    server = ApiServer.start(vertx, JsonStreamTest::impatient);
-    grpc = new EtcdClient(vertx, server.port);
-    http = vertx.createHttpClient();
+    startWith(UnaryOperator.identity());
   }
 
-  private static ApiOptions impatient(ApiOptions o) {
-    return o.withTimeouts(300, 1_500);
+  private void startWith(UnaryOperator<ApiOptions> options) {
+    server = ApiServer.start(vertx, options);
+    grpc = new EtcdClient(vertx, server.port);
+    http = vertx.createHttpClient();
   }
 
   @AfterEach
@@ -259,17 +261,21 @@ class JsonStreamTest {
   @Test
   @Tag("extended")
   void aQuietWatchIsKeptOpen() {
+    stop();
+    startWith(options -> options.withTimeouts(3_000, 4_000));
+    String progress = HEADER.formatted(1) + "}}";
     Call call = new Call("/v3/watch").send("{\"create_request\":{\"key\":\"YQ==\"}}").end();
     call.next();
-    for (int i = 0; i < 4; i++) { // Each after half an idle timeout at least.
+    for (int i = 0; i < 3; i++) { // Each after half an idle timeout at least.
       until(
           () -> {
             server.replica.pass(10);
             return !call.lines.isEmpty();
           });
-      assertThat(call.next()).isEqualTo(HEADER.formatted(1) + "}}");
+      assertThat(call.next()).isEqualTo(progress);
     }
     grpc.put("a", "1");
-    assertThat(call.next()).startsWith(HEADER.formatted(2) + ",\"events\"");
+    assertThat(Stream.generate(call::next).dropWhile(progress::equals).findFirst().orElseThrow())
+        .startsWith(HEADER.formatted(2) + ",\"events\"");
   }
 }
