@@ -108,6 +108,7 @@ class LayeringTest {
                   "client.job.JobPlanner",
                   "client.job.JobRecord",
                   "client.job.JobReport",
+                  "client.job.NamedJob",
                   "client.lease.KeptLease",
                   "client.lock.HeldLock",
                   "client.recipe.KeyLatch",
