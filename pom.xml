@@ -60,7 +60,7 @@
     <!-- The files of io.balsa:balsa-shaded: see package io.balsa.build in src/main/build. -->
     <shaded.directory>${project.build.directory}/shaded</shaded.directory>
     <shaded.name>${shaded.directory}/balsa-shaded-${project.version}</shaded.name>
-    <shaded.api>io/balsa/jdk/*.java,io/balsa/machine/*.java,io/balsa/shedlock/*.java,io/balsa/spring/*.java,io/balsa/client/*Exception.java,io/balsa/client/ErrorKinds.java</shaded.api>
+    <shaded.api>io/balsa/jdk/*.java,io/balsa/machine/*.java,io/balsa/shedlock/*.java,io/balsa/spring/*.java,io/balsa/client/*Exception.java,io/balsa/client/ErrorKinds.java,io/balsa/client/ValueChange.java,io/balsa/client/ValueEntry.java</shaded.api>
     <!-- The test kit: see src/main/testkit. Both libraries have the same Javadoc for it. -->
     <testkit.sources>${project.basedir}/src/main/testkit/java</testkit.sources>
     <testkit.classes>${project.build.directory}/testkit-classes</testkit.classes>

@@ -115,6 +115,7 @@ class LayeringTest {
                   "client.recipe.RecipeKeys",
                   "client.recipe.TypedMachine",
                   "client.recipe.TypedValue",
+                  "client.recipe.TypedValues",
                   "client.scope.Acquisition",
                   "client.scope.ClientRoutine",
                   "client.scope.HeldScope",

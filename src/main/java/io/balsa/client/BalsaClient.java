@@ -432,6 +432,20 @@ public interface BalsaClient {
   }
 
   /**
+   * Returns the typed values that are stored as JSON under this prefix, one for each name.
+   *
+   * @param prefix ends with a slash, and does not begin with {@code balsa/}
+   * @param type as for {@link #value}
+   * @param defaults the value of a missing entry; it also supplies missing components
+   * @throws RefusedException of the kind {@code invalid} if the prefix is invalid, or the defaults
+   *     cannot be stored
+   * @throws UnsupportedOperationException if a third-party implementation does not override it
+   */
+  default <T> SharedValues<T> values(String prefix, Class<T> type, T defaults) {
+    throw new UnsupportedOperationException(getClass().getName() + " does not implement values()");
+  }
+
+  /**
    * Returns the atomic counter with this name, which is initially 0.
    *
    * @throws RefusedException of the kind {@code invalid} if the name is empty

@@ -24,6 +24,8 @@ import java.io.InputStream;
 import java.time.Duration;
 import java.time.LocalDateTime;
 import java.time.LocalTime;
+import java.util.Collections;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -552,11 +554,23 @@ public class BalsaStore implements AutoCloseable {
   }
 
   /**
+   * Returns the typed values that are stored as JSON under this prefix, one for each name.
+   *
+   * @param prefix ends with a slash, and does not begin with {@code balsa/}, or it is refused as
+   *     {@code invalid}
+   * @param type as for {@link #value}
+   * @param defaults the value of a missing entry; it also supplies missing components
+   */
+  public <T> SharedValues<T> values(String prefix, Class<T> type, T defaults) {
+    return new SharedValues<>(loop, client, prefix, client.values(prefix, type, defaults));
+  }
+
+  /**
    * Returns the keys of the typed values that this store or its sessions {@linkplain
    * SharedValue#observe observe}, and whose stored value is bad. This method sends no request.
    */
   public Set<String> badValues() {
-    return client.badValues();
+    return Collections.unmodifiableSet(new LinkedHashSet<>(client.badValues()));
   }
 
   /** Returns the latch with this name, which is open until it is set. */

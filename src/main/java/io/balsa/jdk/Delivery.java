@@ -1,5 +1,7 @@
 package io.balsa.jdk;
 
+import io.vertx.core.Future;
+import io.vertx.core.Promise;
 import io.vertx.core.streams.ReadStream;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -65,6 +67,24 @@ final class Delivery<T> {
       isRunning = true;
     }
     executor.execute(this::runSteps);
+  }
+
+  /**
+   * Completes when the listener has had the stream's first load. If the caller stops waiting before
+   * that, this delivery is closed.
+   *
+   * @param synced completes when the stream has passed on that load
+   */
+  Future<Void> loaded(Future<Void> synced, Future<?> abandoned) {
+    Promise<Void> loaded = Promise.promise();
+    synced.onSuccess(_ -> enqueue(loaded::complete)).onFailure(loaded::fail);
+    abandoned.onComplete(
+        _ -> {
+          if (!loaded.future().isComplete()) {
+            close();
+          }
+        });
+    return loaded.future();
   }
 
   private void runSteps() {

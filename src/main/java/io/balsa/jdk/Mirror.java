@@ -6,7 +6,6 @@ import io.balsa.client.WatchEvent;
 import io.balsa.client.WatchOptions;
 import io.balsa.client.spi.InternalClient;
 import io.vertx.core.Future;
-import io.vertx.core.Promise;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.List;
@@ -97,18 +96,7 @@ public class Mirror extends Subscription {
         Delivery.start(
             loop, executor, stream, event -> listener.accept(apply(Event.of(event), items)));
     Mirror mirror = new Mirror(delivery, items, stream);
-    Promise<Mirror> loaded = Promise.promise();
-    stream
-        .synced()
-        .onSuccess(none -> delivery.enqueue(() -> loaded.complete(mirror)))
-        .onFailure(loaded::fail);
-    abandoned.onComplete(
-        none -> {
-          if (!loaded.future().isComplete()) {
-            delivery.close();
-          }
-        });
-    return loaded.future();
+    return delivery.loaded(stream.synced(), abandoned).map(mirror);
   }
 
   private static Event apply(Event event, Map<byte[], Item> items) {

@@ -70,16 +70,20 @@ public class SharedValue<T> {
   }
 
   private Call<T> change(UnaryOperator<T> change) {
-    Objects.requireNonNull(change, "change");
-    UnaryOperator<T> marked =
-        before -> {
-          try {
-            return change.apply(before);
-          } catch (RuntimeException e) {
-            throw new Call.ApplicationFailure(e);
-          }
-        };
+    UnaryOperator<T> marked = marked(change);
     return loop.write(value.updateMillis(), () -> value.update(marked, loop.threads()::deliver));
+  }
+
+  /** Wraps an update's function, so that the caller gets its exception unchanged. */
+  static <T> UnaryOperator<T> marked(UnaryOperator<T> change) {
+    Objects.requireNonNull(change, "change");
+    return before -> {
+      try {
+        return change.apply(before);
+      } catch (RuntimeException e) {
+        throw new Call.ApplicationFailure(e);
+      }
+    };
   }
 
   /**

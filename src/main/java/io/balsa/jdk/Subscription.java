@@ -10,8 +10,9 @@ import java.util.function.Supplier;
  * block: a slow listener applies backpressure. An exception that it throws is logged, and the next
  * event is delivered.
  *
- * <p>The blocking {@link SharedValue#observe} and {@link BalsaStore#mirror} wait for their first
- * deliveries, and run them on the calling thread. All other deliveries run on Balsa's threads.
+ * <p>The blocking {@link SharedValue#observe}, {@link SharedValues#observe} and {@link
+ * BalsaStore#mirror} wait for their first deliveries, and run them on the calling thread. All other
+ * deliveries run on Balsa's threads.
  *
  * <p>Opening a watch, a mirror or a typed value's observer normally fails without a quorum. On a
  * {@link BalsaMember} that is not temporary, it instead waits until the member has had a quorum

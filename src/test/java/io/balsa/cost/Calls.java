@@ -44,10 +44,14 @@ final class Calls {
 
   /** Puts the keys with the numbers from 0 to {@code count - 1}. */
   static void fill(BalsaClient client, int count) {
+    fill(client, count, VALUE);
+  }
+
+  static void fill(BalsaClient client, int count, String value) {
     for (int first = 0; first < count; first += PUTS_PER_TXN) {
       Txn txn = new Txn();
       for (int i = first; i < Math.min(count, first + PUTS_PER_TXN); i++) {
-        txn.then(Operation.put(key(i), VALUE));
+        txn.then(Operation.put(key(i), value));
       }
       await(client.txn(txn));
     }

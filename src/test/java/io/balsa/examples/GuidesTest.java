@@ -6,12 +6,18 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.balsa.cli.Console;
 import io.balsa.client.RefusedException;
+import io.balsa.client.ValueChange.Removal;
+import io.balsa.client.ValueEntry.Bad;
+import io.balsa.client.ValueEntry.Good;
 import io.balsa.jdk.BalsaMember;
 import io.balsa.jdk.MemberSettings;
 import io.balsa.jdk.Scope;
 import io.balsa.jdk.SharedValue;
+import io.balsa.jdk.SharedValues;
 import io.balsa.kit.Ports;
 import java.time.Duration;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -42,6 +48,36 @@ class GuidesTest {
       until(() -> current.get().equals(new Tuning(100, true)));
       Console.run("put", "--merge", "tuning", "{\"batchSize\": 500}", "--endpoints", url);
       until(() -> current.get().equals(new Tuning(500, true)));
+    }
+  }
+
+  record Quota(int perMinute) {
+    static final Quota BLOCKED = new Quota(0);
+  }
+
+  @Test
+  void eachTenantHasItsQuotaAndABadOneIsBlocked() {
+    String url = Ports.freeUrl();
+    try (BalsaMember balsa =
+        BalsaMember.startTemporary(new MemberSettings().listenClientUrls(url))) {
+      Map<String, Quota> quotas = new ConcurrentHashMap<>();
+      balsa.put("tenants/initech", "{\"perMinute\": \"many\"}");
+
+      SharedValues<Quota> tenants = balsa.values("tenants/", Quota.class, new Quota(100));
+      tenants.observe(
+          change -> {
+            switch (change) {
+              case Good<Quota> good -> quotas.put(good.name(), good.value());
+              case Bad<Quota> bad -> quotas.putIfAbsent(bad.name(), Quota.BLOCKED);
+              case Removal<Quota> removal -> quotas.remove(removal.name());
+            }
+          });
+      tenants.update("acme", old -> new Quota(old.perMinute() * 5));
+
+      until(() -> quotas.equals(Map.of("acme", new Quota(500), "initech", Quota.BLOCKED)));
+      tenants.remove("initech");
+      Console.run("put", "--merge", "tenants/acme", "{\"perMinute\": 7}", "--endpoints", url);
+      until(() -> quotas.equals(Map.of("acme", new Quota(7))));
     }
   }
 

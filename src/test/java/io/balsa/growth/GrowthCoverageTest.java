@@ -34,6 +34,8 @@ class GrowthCoverageTest {
               + " jdk.Watch",
           "settings, which are copied",
           "jdk.ClientSettings jdk.MemberSettings clustering.BalsaClusterOptions",
+          "it is declared again only for the generator of the RxJava API",
+          "client.ValueChangeStream#pipe client.ValueChangeStream#pipeTo",
           "the application implements it",
           "jdk.Work jdk.Computation",
           "it starts or stops a member or node, and so happens once in that object's life",

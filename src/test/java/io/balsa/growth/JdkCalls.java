@@ -29,6 +29,7 @@ import io.balsa.jdk.Routine;
 import io.balsa.jdk.RoutineGroup;
 import io.balsa.jdk.Scope;
 import io.balsa.jdk.SharedValue;
+import io.balsa.jdk.SharedValues;
 import io.balsa.jdk.Subscription;
 import io.balsa.jdk.Txn;
 import io.balsa.jdk.Watch;
@@ -41,6 +42,7 @@ import java.time.Instant;
 import java.time.LocalTime;
 import java.time.ZoneOffset;
 import java.util.List;
+import java.util.UUID;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -292,6 +294,13 @@ final class JdkCalls {
     value.observe(latest -> {}).close();
     use(store.badValues(), store.isSubscribing());
     done(value.observeAsync(latest -> {})).close();
+    SharedValues<Long> values = store.values("values/", Long.class, 0L);
+    String name = UUID.randomUUID().toString();
+    use(values.get(name), values.update(name, old -> old + 1), values.list());
+    done(values.getAsync(name), values.updateAsync(name, old -> old + 1), values.listAsync());
+    values.observe(_ -> {}).close();
+    done(values.observeAsync(_ -> {})).close();
+    use(values.remove(name), done(values.removeAsync(name)));
   }
 
   private void recipes() throws Exception {

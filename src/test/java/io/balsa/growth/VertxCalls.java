@@ -34,7 +34,9 @@ import io.balsa.client.Scope;
 import io.balsa.client.Service;
 import io.balsa.client.ServiceInstance;
 import io.balsa.client.SharedValue;
+import io.balsa.client.SharedValues;
 import io.balsa.client.Txn;
+import io.balsa.client.ValueChangeStream;
 import io.balsa.client.WatchOptions;
 import io.balsa.client.WatchStream;
 import io.balsa.kit.Await;
@@ -46,6 +48,7 @@ import io.vertx.core.buffer.Buffer;
 import io.vertx.core.json.JsonObject;
 import io.vertx.core.streams.ReadStream;
 import java.util.List;
+import java.util.UUID;
 
 /** Makes every call of the Vert.x API on objects that live as long as their client. */
 final class VertxCalls {
@@ -273,6 +276,17 @@ final class VertxCalls {
     Promise<Long> observed = Promise.promise();
     ReadStream<Long> values = value.observe().handler(observed::tryComplete);
     all(observed.future().andThen(none -> values.handler(null)));
+    namedValues();
+  }
+
+  private void namedValues() {
+    SharedValues<Long> values = client.values("values/", Long.class, 0L);
+    String name = UUID.randomUUID().toString();
+    all(values.get(name), values.update(name, old -> old + 1), values.list());
+    ValueChangeStream<Long> changes = values.observe().pause().fetch(1).resume();
+    all(changes.exceptionHandler(_ -> {}).endHandler(_ -> {}).handler(_ -> {}).synced());
+    changes.handler(null);
+    all(values.remove(name));
   }
 
   private void recipes() {

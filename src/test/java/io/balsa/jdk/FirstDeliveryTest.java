@@ -40,11 +40,13 @@ class FirstDeliveryTest {
   /** The subscriptions that wait for their first delivery. */
   enum Kind {
     VALUE,
+    VALUES,
     MIRROR;
 
     Subscription open(BalsaStore store, Runnable listener) {
       return switch (this) {
         case VALUE -> tuning(store).observe(_ -> listener.run());
+        case VALUES -> tunings(store).observe(_ -> listener.run());
         case MIRROR -> store.mirror("tuning/", _ -> listener.run());
       };
     }
@@ -52,6 +54,7 @@ class FirstDeliveryTest {
     CompletionStage<? extends Subscription> openAsync(Runnable listener) {
       return switch (this) {
         case VALUE -> tuning(balsa).observeAsync(_ -> listener.run());
+        case VALUES -> tunings(balsa).observeAsync(_ -> listener.run());
         case MIRROR -> balsa.mirrorAsync("tuning/", _ -> listener.run());
       };
     }
@@ -78,6 +81,10 @@ class FirstDeliveryTest {
 
   private static SharedValue<Tuning> tuning(BalsaStore store) {
     return store.value(KEY, Tuning.class, new Tuning(100));
+  }
+
+  private static SharedValues<Tuning> tunings(BalsaStore store) {
+    return store.values("tuning/", Tuning.class, new Tuning(100));
   }
 
   private void noteThread() {
@@ -135,6 +142,23 @@ class FirstDeliveryTest {
   @Test
   void aStaticInitializerMayObserveItsOwnType() {
     assertThat(done(Stores.run(() -> Settings.SEEN).result())).containsExactly(new Settings(7));
+  }
+
+  /** Its constructor needs the class that is being initialized. */
+  record PoolSettings(int batchSize) {
+    static final List<String> NAMES = new CopyOnWriteArrayList<>();
+
+    static {
+      balsa
+          .values("tuning/", PoolSettings.class, new PoolSettings(100))
+          .observe(each -> NAMES.add(each.name()))
+          .close();
+    }
+  }
+
+  @Test
+  void aStaticInitializerMayObserveManyValuesOfItsOwnType() {
+    assertThat(done(Stores.run(() -> PoolSettings.NAMES).result())).containsExactly("pool");
   }
 
   @Test
@@ -223,11 +247,12 @@ class FirstDeliveryTest {
     until(() -> !balsa.isSubscribing());
   }
 
-  @Test
-  void aCloseDuringAMirrorsFirstLoadFailsTheCall() {
+  @ParameterizedTest
+  @EnumSource(names = {"VALUES", "MIRROR"})
+  void aCloseDuringTheFirstLoadFailsTheCall(Kind kind) {
     BalsaStore store = BalsaStore.connect(Stores.url(balsa));
 
-    assertThatThrownBy(() -> Kind.MIRROR.open(store, store::close))
+    assertThatThrownBy(() -> kind.open(store, store::close))
         .isInstanceOfSatisfying(
             RefusedException.class, e -> assertThat(e.kind()).isEqualTo("client-closed"));
   }

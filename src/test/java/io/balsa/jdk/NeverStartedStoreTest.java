@@ -81,6 +81,15 @@ class NeverStartedStoreTest {
   }
 
   @Test
+  void anObserverOfManyValuesGetsNoEntry() {
+    SharedValues<Tuning> tunings = store.values("tuning/", Tuning.class, new Tuning(100));
+
+    assertThat(tunings.observe(delivered::add).ended()).isNotDone();
+    assertThat(tunings.observeAsync(delivered::add)).succeedsWithin(LIMIT);
+    assertRefused(tunings::list);
+  }
+
+  @Test
   void callsThatNeedAnAnswerAreRefused() {
     assertRefused(() -> store.get("key"));
     assertRefused(() -> store.put("key", "value"));

@@ -20,8 +20,11 @@ final class Relocation {
   private static final String THREADS = "io/balsa/threads/";
   private static final String BALSA = "io/balsa/";
   private static final String SHADED = "io/balsa/shaded/";
-  private static final Pattern EXCEPTIONS =
-      Pattern.compile("io/balsa/client/((Balsa|Refused|OutcomeUnknown)Exception|ErrorKinds)");
+  // The types that the JDK API shares with the Vert.x API.
+  private static final Pattern CLIENT_API =
+      Pattern.compile(
+          "io/balsa/client/((Balsa|Refused|OutcomeUnknown)Exception|ErrorKinds"
+              + "|Value(Change|Entry)(\\$\\w+)?)");
   // The libraries that are the application's.
   private static final List<String> SHARED =
       List.of(
@@ -72,7 +75,7 @@ final class Relocation {
         || type.startsWith(GAUGES)
         || type.startsWith(NAMES)
         || type.startsWith(THREADS)
-        || EXCEPTIONS.matcher(type).matches();
+        || CLIENT_API.matcher(type).matches();
   }
 
   static String packageOf(String type) {

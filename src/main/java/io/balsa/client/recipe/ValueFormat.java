@@ -34,6 +34,18 @@ final class ValueFormat<T> {
     }
   }
 
+  private ValueFormat(String key, ValueFormat<T> other) {
+    this.key = key;
+    this.type = other.type;
+    this.defaults = other.defaults;
+    this.codec = other.codec;
+  }
+
+  /** Returns the same format for another key. */
+  ValueFormat<T> withKey(String other) {
+    return new ValueFormat<>(other, this);
+  }
+
   String key() {
     return key;
   }

@@ -6,15 +6,11 @@ import io.balsa.client.MirrorStream;
 import io.balsa.client.RefusedException;
 import io.balsa.client.WatchEvent;
 import io.balsa.client.WatchOptions;
-import io.balsa.client.watch.BadValues;
 import io.balsa.client.watch.LazyStream;
 import io.balsa.client.watch.Watches;
-import io.balsa.net.ForeignText;
 import io.vertx.core.streams.ReadStream;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Streams the good states of a typed value. A slow reader gets only the newest.
@@ -24,24 +20,20 @@ import org.slf4j.LoggerFactory;
  * operator needs to correct the value.
  */
 final class ValueStream<T> extends LazyStream<T, T, ReadStream<T>> {
-  private static final Logger LOG = LoggerFactory.getLogger(ValueStream.class);
-
   private final ValueFormat<T> format;
   private final MirrorStream mirror;
-  private final BadValues badValues;
+  private final ValueProblems problems;
   private final Executor firstDecoder; // Null if the scheduler decodes every state.
   // These fields are confined to the scheduler.
   private boolean hasValue;
-  private boolean isBad;
   private boolean isDecoding; // The mirror is paused while the first decoder has a state.
-  private String lastWarning; // Null if the value has none.
 
   ValueStream(Watches watches, ValueFormat<T> format, Executor firstDecoder) {
     super(watches.channel().context().schedulerOfCaller());
     this.format = format;
     this.firstDecoder = firstDecoder;
     this.mirror = watches.pollingMirror(WatchOptions.ofKey(format.key()), () -> hasValue);
-    this.badValues = watches.badValues();
+    this.problems = new ValueProblems(watches.badValues(), scheduler, format.key());
   }
 
   @Override
@@ -65,7 +57,7 @@ final class ValueStream<T> extends LazyStream<T, T, ReadStream<T>> {
         .onSuccess(
             guarded(
                 none -> {
-                  if (!hasValue && !isBad && !isDecoding && !isOver) {
+                  if (!hasValue && !problems.hasBadValue() && !isDecoding && !isOver) {
                     report(null);
                   }
                 },
@@ -114,40 +106,20 @@ final class ValueStream<T> extends LazyStream<T, T, ReadStream<T>> {
   }
 
   private void reportBad(RefusedException bad) {
-    isBad = true;
-    badValues.add(this, format.key());
-    LOG.warn(
-        "{}; correct the key with balsa put, or restore its defaults with balsa del key=\"{}\" reason=\"{}\"",
-        hasValue ? "keeping the last good value" : "waiting for a good value",
-        ForeignText.of(format.key()),
-        ForeignText.of(bad.getMessage()));
+    String effect = hasValue ? "keeping the last good value" : "waiting for a good value";
+    problems.bad(format.key(), effect, bad.getMessage());
   }
 
   private void reportGood(T value, String warning) {
-    if (isBad) {
-      badValues.remove(this);
-      LOG.info("the value is good again key=\"{}\"", ForeignText.of(format.key()));
-    }
-    isBad = false;
     hasValue = true;
-    logWarning(warning);
+    problems.good(format.key(), warning);
     clear();
     add(value);
   }
 
-  private void logWarning(String warning) {
-    if (warning != null && !warning.equals(lastWarning)) {
-      LOG.warn(
-          "using a value that may have a mistake key=\"{}\" reason=\"{}\"",
-          ForeignText.of(format.key()),
-          ForeignText.of(warning));
-    }
-    lastWarning = warning;
-  }
-
   private void finish(Throwable failure) {
     isOver = true;
-    badValues.remove(this);
+    problems.clear();
     end(failure);
     mirror.close();
   }
@@ -164,7 +136,7 @@ final class ValueStream<T> extends LazyStream<T, T, ReadStream<T>> {
     scheduler.later( // After a report that is under way.
         () -> {
           isDecoding = false;
-          badValues.remove(this);
+          problems.clear();
         });
   }
 }

@@ -19,6 +19,10 @@ public final class ValueUpdates {
     this.session = session;
   }
 
+  long updateMillis() {
+    return 2 * session.timeoutMillis();
+  }
+
   /**
    * Returns the queue of a key's updates. Call this on the scheduler, and add an update at once.
    */

@@ -24,6 +24,7 @@ import io.balsa.client.lock.StandingLease;
 import io.balsa.client.recipe.KeyLatch;
 import io.balsa.client.recipe.TypedMachine;
 import io.balsa.client.recipe.TypedValue;
+import io.balsa.client.recipe.TypedValues;
 import io.balsa.client.scope.HoldRequest;
 import io.balsa.client.scope.PeriodicJob;
 import io.balsa.client.scope.QueueElection;
@@ -162,7 +163,7 @@ public interface InternalClient extends BalsaClient {
   /** Returns the wait of subscriptions for an embedded member's first quorum. */
   FirstQuorum firstQuorum();
 
-  /** Returns the keys of the observed typed values that are bad, in order. */
+  /** Returns a live view of the keys of the observed typed values that are bad, in order. */
   Set<String> badValues();
 
   /**
@@ -186,6 +187,9 @@ public interface InternalClient extends BalsaClient {
 
   @Override
   <T> TypedValue<T> value(String key, Class<T> type, T defaults);
+
+  @Override
+  <T> TypedValues<T> values(String prefix, Class<T> type, T defaults);
 
   /** Lists the jobs like {@link #jobs}, and includes operators' commands such as a pause. */
   Future<List<JobReport>> jobReports();

@@ -32,6 +32,7 @@ public abstract class BufferedStream<T, R, S extends ReadStream<R>> implements R
   private static final Logger LOG = LoggerFactory.getLogger(BufferedStream.class);
 
   protected final Scheduler scheduler;
+  private Runnable nextStep; // Null unless it waits for the reader. Used on the scheduler only.
   // The fields below are guarded by items.
   private final Deque<T> items = new ArrayDeque<>();
   private Handler<R> handler;
@@ -163,8 +164,32 @@ public abstract class BufferedStream<T, R, S extends ReadStream<R>> implements R
     };
   }
 
+  /**
+   * Runs a step on the scheduler once the reader has taken all buffered items, which may be at
+   * once. Only one step can wait.
+   */
+  protected final void whenTaken(Runnable step) {
+    if (isEmpty()) {
+      step.run();
+    } else {
+      nextStep = step;
+    }
+  }
+
   /** Is called once the handler has returned. On a virtual thread, other tasks may run earlier. */
-  protected void afterHandler() {}
+  private void afterHandler() {
+    if (nextStep != null && isTaken()) {
+      Runnable step = nextStep;
+      nextStep = null;
+      scheduler.later(step);
+    }
+  }
+
+  private boolean isTaken() {
+    synchronized (items) {
+      return items.isEmpty() && !isDetached;
+    }
+  }
 
   protected final boolean isEmpty() {
     synchronized (items) {

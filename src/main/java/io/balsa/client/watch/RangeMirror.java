@@ -41,7 +41,6 @@ final class RangeMirror extends LazyStream<WatchEvent, WatchEvent, MirrorStream>
   private final StreamRecovery recovery;
   private final KnownKeys known = new KnownKeys();
   private final Promise<Void> synced = Promise.promise();
-  private Runnable nextStep; // Null unless it waits for the reader.
   private PageReader pages;
   private ResumingWatch watch; // Null while there is none.
   // The revision at which the range is read. After an interruption, it is the revision of the
@@ -88,23 +87,6 @@ final class RangeMirror extends LazyStream<WatchEvent, WatchEvent, MirrorStream>
   @Override
   protected WatchEvent deliver(WatchEvent event) {
     return event;
-  }
-
-  @Override
-  protected void afterHandler() {
-    if (nextStep != null && isEmpty() && !isClosed) {
-      Runnable step = nextStep;
-      nextStep = null;
-      scheduler.later(() -> step.run());
-    }
-  }
-
-  private void whenTaken(Runnable step) {
-    if (isEmpty()) {
-      step.run();
-    } else {
-      nextStep = step;
-    }
   }
 
   // ---- Reading

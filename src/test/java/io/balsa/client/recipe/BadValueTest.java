@@ -60,6 +60,23 @@ class BadValueTest {
   }
 
   @Test
+  void anObserverLogsTenBadValuesAMinute() {
+    observe(client);
+    try (LogLines log = LogLines.of(ValueStream.class.getPackage())) {
+      for (int i = 0; i < 20; i++) {
+        store(BAD);
+      }
+      assertThat(log.count("WARN", "keeping the last good value")).isEqualTo(10);
+      assertThat(log.count("WARN", "not logging further bad values", KEY)).isOne();
+
+      cluster.advance(60_000);
+      store(BAD);
+
+      assertThat(log.count("WARN", "keeping the last good value")).isEqualTo(11);
+    }
+  }
+
+  @Test
   void deletingABadValueGivesAWaitingObserverTheDefaults() {
     store(BAD);
     observe(client);

@@ -8,6 +8,8 @@ import io.balsa.client.BalsaException;
 import io.balsa.client.ErrorKinds;
 import io.balsa.client.RangeOptions;
 import io.balsa.client.RefusedException;
+import io.balsa.client.ValueChange;
+import io.balsa.client.ValueEntry;
 import io.balsa.client.WatchOptions;
 import io.balsa.client.WatchStream;
 import io.balsa.kit.Await;
@@ -191,6 +193,22 @@ class RxStreamsTest {
     ended(states.take(1)).assertValue("default");
 
     assertStreamClosed(states);
+  }
+
+  @Test
+  void typedValuesUnderAPrefixAreEmittedByName() {
+    var limits = ClientKind.EMBEDDED.connect(member).values("limits/", Long.class, 1L);
+    ValueEntry<Long> doubled = new ValueEntry.Good<>("acme", 2L);
+    ended(limits.rxUpdate("acme", old -> 2 * old).toFlowable()).assertValue(2L);
+    ended(limits.rxList().toFlowable()).assertValue(List.of(doubled));
+
+    var changes = limits.observe();
+    var subscriber = changes.toFlowable().take(2).test();
+    ended(changes.rxSynced().andThen(limits.rxRemove("acme")).toFlowable()).assertValue(true);
+
+    subscriber
+        .awaitDone(Await.LIMIT.toSeconds(), TimeUnit.SECONDS)
+        .assertResult(doubled, new ValueChange.Removal<>("acme"));
   }
 
   @Test

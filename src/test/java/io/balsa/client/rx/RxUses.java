@@ -96,6 +96,9 @@ final class RxUses {
     uses.put(
         "SharedValue.observe",
         Flowable.defer(() -> client.value("v", String.class, "default").observe().toFlowable()));
+    uses.put(
+        "SharedValues.observe",
+        Flowable.defer(() -> client.values("items/", String.class, "").observe().toFlowable()));
     uses.put("Admin.backup", Flowable.defer(() -> client.admin().backup().toFlowable()));
     return uses;
   }

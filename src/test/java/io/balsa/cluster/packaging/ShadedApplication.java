@@ -1,5 +1,6 @@
 package io.balsa.cluster.packaging;
 
+import io.balsa.client.ValueEntry;
 import io.balsa.jdk.BalsaMember;
 import io.balsa.jdk.BalsaStore;
 import io.balsa.jdk.ClientSettings;
@@ -26,6 +27,8 @@ import java.util.concurrent.locks.LockSupport;
 final class ShadedApplication {
   private static final Set<String> PROPERTIES_READ = ConcurrentHashMap.newKeySet();
 
+  record Quota(int perMinute) {}
+
   private ShadedApplication() {}
 
   /** Takes {@code static} or {@code hazelcast}, and five free ports. */
@@ -49,6 +52,11 @@ final class ShadedApplication {
       n1.put("k", "v");
       lock.unlock();
       System.out.println("replicated " + n2.get("k").orElseThrow().text());
+      n1.values("quota/", Quota.class, new Quota(1)).update("acme", _ -> new Quota(2));
+      if (n2.values("quota/", Quota.class, new Quota(1)).list().getFirst()
+          instanceof ValueEntry.Good<Quota> good) {
+        System.out.println("quota " + good.value().perMinute());
+      }
       awaitBackup(n1);
       try (InputStream backup = n2.backup()) {
         System.out.println("backup with a checksum of " + backup.readAllBytes().length % 512);

@@ -45,7 +45,7 @@ class ShadedJarTest {
   private static final Path JAR =
       Path.of("target/shaded/balsa-shaded-" + VERSION + ".jar").toAbsolutePath();
   private static final String API =
-      "io/balsa/((gauges|jdk|machine|names|shedlock|spring|threads)/.+|client/((Balsa|Refused|OutcomeUnknown)Exception|ErrorKinds))\\.class";
+      "io/balsa/((gauges|jdk|machine|names|shedlock|spring|threads)/.+|client/((Balsa|Refused|OutcomeUnknown)Exception|ErrorKinds|Value(Change|Entry)(\\$\\w+)?))\\.class";
 
   private static final String APPLICATION_LIBRARIES =
       "(netty|vertx|jackson|protobuf|micrometer|spring-security|slf4j)-.*";
@@ -213,7 +213,8 @@ class ShadedJarTest {
             .toList();
 
     assertThat(lines)
-        .contains("replicated v", "authenticated v", "backup with a checksum of 32", "down 0");
+        .contains("replicated v", "authenticated v", "backup with a checksum of 32", "down 0")
+        .contains("quota 2");
     assertThat(lines)
         .filteredOn(line -> line.startsWith("property "))
         .contains("property io.balsa.shaded.io.netty.allocator.type")
