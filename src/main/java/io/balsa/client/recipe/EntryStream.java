@@ -23,7 +23,7 @@ import java.util.concurrent.Executor;
  */
 final class EntryStream<T> extends LazyStream<ValueChange<T>, ValueChange<T>, ValueChangeStream<T>>
     implements ValueChangeStream<T> {
-  private static final int SLICE_CHANGES = 128;
+  private static final int SLICE_CHANGES = 250;
 
   private final ClientContext clientContext;
   private final EntryFormat<T> format;
@@ -131,7 +131,8 @@ final class EntryStream<T> extends LazyStream<ValueChange<T>, ValueChange<T>, Va
       }
       report.run();
     }
-    whenTaken(next);
+    // Netty runs a chain of tasks for up to a second before it turns to its sockets and timers.
+    whenTaken(reports.size() < SLICE_CHANGES ? next : () -> scheduler.after(1, next));
   }
 
   private void reportGood(String key, ValueChange<T> change, String warning) {

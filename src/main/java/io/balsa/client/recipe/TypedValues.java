@@ -128,7 +128,7 @@ public final class TypedValues<T> implements SharedValues<T> {
       if (page.next() == null) {
         done.complete(Collections.unmodifiableList(entries));
       } else {
-        readPage();
+        clientContext.scheduler().after(1, this::readPage); // Lets sockets and timers go first.
       }
       return null;
     }

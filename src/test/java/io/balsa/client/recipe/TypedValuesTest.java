@@ -388,16 +388,18 @@ class TypedValuesTest {
   void manyBadEntriesTakeOneWatchAndFewLinesAndShareTheEventLoop() {
     fill(10_000, BAD);
     AtomicInteger changes = new AtomicInteger();
-    AtomicInteger inThisTask = new AtomicInteger();
-    AtomicInteger inOneTaskMax = new AtomicInteger();
+    AtomicInteger sinceTimer = new AtomicInteger();
+    AtomicInteger betweenTimersMax = new AtomicInteger();
 
     try (LogLines log = LogLines.of(ValueStream.class.getPackage())) {
       ValueChangeStream<Quota> stream = tenants.observe();
       stream.handler(
           _ -> {
             changes.incrementAndGet();
-            inOneTaskMax.accumulateAndGet(inThisTask.incrementAndGet(), Math::max);
-            Vertx.currentContext().runOnContext(_ -> inThisTask.set(0));
+            if (sinceTimer.getAndIncrement() == 0) {
+              member.vertx.setTimer(1, _ -> sinceTimer.set(0));
+            }
+            betweenTimersMax.accumulateAndGet(sinceTimer.get(), Math::max);
           });
       await(stream.synced());
       assertThat(changes).hasValue(10_000);
@@ -410,6 +412,6 @@ class TypedValuesTest {
     }
     assertThat(badValues()).isEmpty();
     assertThat(link.openWatches()).isOne();
-    assertThat(inOneTaskMax).hasValueLessThanOrEqualTo(128);
+    assertThat(betweenTimersMax).hasValueLessThanOrEqualTo(1_000);
   }
 }
