@@ -850,7 +850,8 @@ class LayeringTest {
         .contains(CompletionStage.class.getName())
         .allMatch(
             name ->
-                name.matches("java\\..*|io\\.balsa\\.((jdk|machine)\\..*|client\\.\\w+Exception)"));
+                name.matches("java\\..*|io\\.balsa\\.(jdk|machine)\\..*")
+                    || name.matches("io\\.balsa\\.client\\.(\\w+Exception|ValueChange|ValueEntry)"));
   }
 
   /** Its API differs between the versions that applications choose. */
