@@ -138,7 +138,7 @@ final class ConditionChecks {
               WARNING,
               warning,
               names,
-              "Read the reason in the application's log, and write a good value to the key. Until then, running instances keep their last good value, and starting ones wait");
+              "Read the reason in the application's log, and write a good value to the key. Until then, the observer of a single value keeps its last good value or waits to start, and the observer of a prefix gets the entry as bad");
       case "fsync-slow" ->
           finding(
               NOTICE, warning, names, "Use a faster or less busy disk for " + dataDirs(members));
