@@ -53,6 +53,8 @@ import java.util.stream.Stream;
 @SuppressWarnings("try") // Some resources are only opened and closed.
 final class JdkCalls {
   private static final Duration LONG = Duration.ofMinutes(10);
+  // A client remembers a lease for each second of its keys' TTL, which a slow run would fill.
+  private static final Duration BRIEF = Duration.ofSeconds(5);
   private static final Duration YEAR = Duration.ofDays(365);
   private static final byte[] KEY = "data/key".getBytes(UTF_8);
   private static final byte[] VALUE = "value".getBytes(UTF_8);
@@ -209,13 +211,13 @@ final class JdkCalls {
     try (Lease expiring = store.lease(LONG)) {
       expiring.expireAfter(Duration.ofMinutes(5));
     }
-    store.put("expiring", "text", LONG);
-    store.put("expiring", new byte[1], LONG);
-    done(store.putAsync("expiring", "text", LONG), store.putAsync("expiring", new byte[1], LONG));
-    use(store.putIfMissing("expiring", "text", LONG), store.putIfMissing("expiring", VALUE, LONG));
+    store.put("expiring", "text", BRIEF);
+    store.put("expiring", new byte[1], BRIEF);
+    done(store.putAsync("expiring", "text", BRIEF), store.putAsync("expiring", new byte[1], BRIEF));
+    use(store.putIfMissing("expiring", "text", BRIEF), store.putIfMissing("expiring", VALUE, BRIEF));
     done(
-        store.putIfMissingAsync("expiring", "text", LONG),
-        store.putIfMissingAsync("expiring", VALUE, LONG));
+        store.putIfMissingAsync("expiring", "text", BRIEF),
+        store.putIfMissingAsync("expiring", VALUE, BRIEF));
     done(done(store.leaseAsync(LONG)).closeAsync());
     done(store.exactlyOnce(LONG).closeAsync());
     done(store.exactlyOnceAsync(LONG)).close();
