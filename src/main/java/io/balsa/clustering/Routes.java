@@ -14,7 +14,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BiConsumer;
 import java.util.function.Supplier;
 
@@ -31,9 +30,9 @@ final class Routes {
   private final Map<String, Set<RegistrationInfo>> byAddress = new HashMap<>();
   private final Map<String, Map<Long, String>> groups = new HashMap<>(); // By key.
   private final Set<String> changed = new LinkedHashSet<>();
-  // Vert.x loses the messages that wait for a lookup if an empty update overtakes its answer.
-  private final Map<String, Integer> lookups = new ConcurrentHashMap<>();
-  private final Set<String> heldBack = new HashSet<>();
+  // Vert.x caches a lookup that has found consumers, until an empty update. Only these addresses
+  // get such an update: if it overtakes a lookup's answer, Vert.x loses the messages that wait.
+  private final Set<String> cached = new HashSet<>();
   private final Set<String> avoided = new HashSet<>(); // Nodes.
 
   Routes(Context context, RegistrationListener listener) {
@@ -99,16 +98,15 @@ final class Routes {
   /** Answers from the copy once {@code catchUp} has completed, even if that fails. */
   void lookUp(
       String address, Supplier<Future<Void>> catchUp, Completable<List<RegistrationInfo>> done) {
-    lookups.merge(address, 1, Integer::sum);
     catchUp.get().onComplete(caughtUp -> context.runOnContext(none -> answer(address, done)));
   }
 
   private void answer(String address, Completable<List<RegistrationInfo>> done) {
-    lookups.computeIfPresent(address, (same, count) -> count == 1 ? null : count - 1);
-    if (heldBack.remove(address)) {
-      change(address);
+    List<RegistrationInfo> found = consumers(address);
+    if (!found.isEmpty() && listener.wantsUpdatesFor(address)) {
+      cached.add(address);
     }
-    done.succeed(consumers(address));
+    done.succeed(found);
   }
 
   private List<RegistrationInfo> consumers(String address) {
@@ -147,10 +145,9 @@ final class Routes {
     List<String> addresses = List.copyOf(changed);
     changed.clear();
     for (String address : addresses) {
-      if (lookups.containsKey(address)) {
-        heldBack.add(address);
-      } else {
-        listener.registrationsUpdated(new RegistrationUpdateEvent(address, consumers(address)));
+      List<RegistrationInfo> current = consumers(address);
+      if (!current.isEmpty() || cached.remove(address)) {
+        listener.registrationsUpdated(new RegistrationUpdateEvent(address, current));
       }
     }
   }
