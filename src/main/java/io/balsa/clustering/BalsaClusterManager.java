@@ -54,11 +54,12 @@ import java.util.function.Supplier;
  * time out.
  *
  * <p>Applications call only the factories, {@link #isConnected}, {@link #isReady}, {@link
- * #client()}, {@link #ended()} and {@link #isEnded}; the other methods are for Vert.x. This class
- * is thread-safe.
+ * #client()}, {@link #ended()} and {@link #isEnded}, and {@link #leave} to abandon a start; the
+ * other methods are for Vert.x. This class is thread-safe.
  */
 public final class BalsaClusterManager implements ClusterManager {
   private final Function<Vertx, Future<Connection>> connect;
+  private final boolean runsMember;
   private final BalsaClusterOptions options;
   private final String nodeId = UUID.randomUUID().toString();
   private final Nodes nodes = new Nodes();
@@ -76,8 +77,11 @@ public final class BalsaClusterManager implements ClusterManager {
   private volatile boolean isActive;
 
   private BalsaClusterManager(
-      Function<Vertx, Future<Connection>> connect, BalsaClusterOptions options) {
+      Function<Vertx, Future<Connection>> connect,
+      boolean runsMember,
+      BalsaClusterOptions options) {
     this.connect = connect;
+    this.runsMember = runsMember;
     this.options = new BalsaClusterOptions(options);
   }
 
@@ -91,13 +95,18 @@ public final class BalsaClusterManager implements ClusterManager {
 
   /**
    * Creates a manager for a node that runs a member, which starts and stops with the node. Both
-   * options are copied. If the member cannot start, {@code buildClustered} fails. It also waits, up
-   * to the join timeout, while a managed member waits for its peers. A managed member announces its
-   * stop when Vert.x begins to close.
+   * options are copied. If the member cannot start, {@code buildClustered} fails. A managed member
+   * announces its stop when Vert.x begins to close.
+   *
+   * <p>{@code buildClustered} waits while the member has no quorum or the store is full, and logs
+   * the reason. That wait has no limit unless you {@linkplain
+   * BalsaClusterOptions#setJoinTimeoutMillis set one}. To end it earlier, for example in a shutdown
+   * hook, call {@link #leave}: the member stops, and {@code buildClustered} fails.
    */
   public static BalsaClusterManager member(BalsaOptions member, BalsaClusterOptions options) {
     BalsaOptions copy = new BalsaOptions(member);
-    return new BalsaClusterManager(own -> Connection.ofMember(own, copy), options);
+    return new BalsaClusterManager(
+        own -> Connection.ofMember(own, copy), /* runsMember= */ true, options);
   }
 
   /** Creates a manager with the default options for a node that is a client of remote members. */
@@ -111,7 +120,8 @@ public final class BalsaClusterManager implements ClusterManager {
    */
   public static BalsaClusterManager client(BalsaClientOptions client, BalsaClusterOptions options) {
     BalsaClientOptions copy = new BalsaClientOptions(client);
-    return new BalsaClusterManager(own -> Connection.ofClient(own, copy), options);
+    return new BalsaClusterManager(
+        own -> Connection.ofClient(own, copy), /* runsMember= */ false, options);
   }
 
   /**
@@ -190,7 +200,7 @@ public final class BalsaClusterManager implements ClusterManager {
                     started.call(
                         () -> {
                           node = new Node(started, options, nodeId, nodes, routes);
-                          return node.join(connect);
+                          return node.join(connect, runsMember);
                         }))
             .andThen(ifSucceeded(none -> activate()))
             .recover(failure -> stop().transform(none -> Future.failedFuture(failure)));

@@ -7,9 +7,11 @@ import java.util.concurrent.TimeUnit;
 
 /** The options of a node in a Vert.x cluster. The manager copies them when it is created. */
 public final class BalsaClusterOptions {
+  private static final long CLIENT_JOIN_MILLIS = 120_000;
+
   private String clusterName = "default";
   private long ttlSeconds = 10;
-  private long joinTimeoutMillis = 120_000;
+  private Long joinTimeoutMillis; // Null unless it was set.
   private final List<String> allowedClasses = new ArrayList<>();
 
   /** Creates the default options. */
@@ -65,14 +67,19 @@ public final class BalsaClusterOptions {
     return this;
   }
 
-  /** Returns how long {@code buildClustered} waits for a quorum of the members. */
+  /** Returns the join timeout that was set, or else the default of a client node. */
   public long getJoinTimeoutMillis() {
-    return joinTimeoutMillis;
+    return hasJoinTimeout() ? joinTimeoutMillis : CLIENT_JOIN_MILLIS;
+  }
+
+  boolean hasJoinTimeout() {
+    return joinTimeoutMillis != null;
   }
 
   /**
-   * Sets how long {@code buildClustered} waits for a quorum of the members before it fails, by
-   * default 120,000 ms.
+   * Sets how long {@code buildClustered} waits for a quorum of the members before it fails. By
+   * default, a client node waits for 120,000 ms. A node that runs a member waits without a limit,
+   * because a failure would stop its member, which the other members may need for their quorum.
    *
    * @throws IllegalArgumentException if the timeout is less than 1
    */

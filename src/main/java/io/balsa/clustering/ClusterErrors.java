@@ -62,6 +62,11 @@ final class ClusterErrors {
         CONFLICT, ErrorKinds.CLIENT_CLOSED, "this node has left the cluster");
   }
 
+  static RefusedException memberEnded(String reason) {
+    return ClientErrors.refused(
+        CONFLICT, ErrorKinds.CLIENT_CLOSED, "the node's member has ended: " + reason);
+  }
+
   static OutcomeUnknownException leftMeanwhile() {
     return ClientErrors.unknown(
         CONFLICT, ErrorKinds.CLIENT_CLOSED, "this node left the cluster during the call");

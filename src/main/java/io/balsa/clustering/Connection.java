@@ -42,9 +42,12 @@ record Connection(InternalClient client, Balsa member, boolean isManaged) {
   }
 
   private static void logEnd(AsyncResult<Void> how) {
-    LOG.error(
-        "the node's member has ended, restart the application reason=\"{}\"",
-        how.succeeded() ? "removed from its cluster" : how.cause().getMessage());
+    LOG.error("the node's member has ended, restart the application reason=\"{}\"", whyEnded(how));
+  }
+
+  /** Describes the outcome of {@link Balsa#ended}. */
+  static String whyEnded(AsyncResult<Void> how) {
+    return how.succeeded() ? "removed from its cluster" : how.cause().getMessage();
   }
 
   /** Completes with null if the node is only a client, or its member does not tell. */

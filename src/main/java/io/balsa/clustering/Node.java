@@ -39,6 +39,7 @@ final class Node {
   private static final long SESSION_TTL_SECONDS = 10;
   // Time for another node to find its lease gone and to register again.
   private static final long HOLD_MILLIS_MIN = 3_000;
+  private static final long REMINDER_MILLIS = 60_000;
 
   private final PrivateLoop loop;
   private final BalsaClusterOptions options;
@@ -78,23 +79,24 @@ final class Node {
   }
 
   /** Completes when this node sees itself in the cluster. After a failure, it must leave. */
-  Future<Void> join(Function<Vertx, Future<Connection>> connect) {
+  Future<Void> join(Function<Vertx, Future<Connection>> connect, boolean runsMember) {
     long limitMillis = options.getJoinTimeoutMillis();
-    Scheduler.Pending timer = loop.scheduler().after(limitMillis, this::giveUp);
+    Scheduler.Pending timer =
+        runsMember && !options.hasJoinTimeout()
+            ? Scheduler.Pending.NONE
+            : loop.scheduler().after(limitMillis, this::giveUp);
     long usualMillis = Math.min(ClientContext.USUAL_START_MILLIS, limitMillis / 2);
-    Scheduler.Pending warning = loop.scheduler().after(usualMillis, this::becomeOverdue);
+    loop.scheduler().after(usualMillis, this::warnUntilJoined);
     loop.scheduler()
         .processName()
         .andThen(ifSucceeded(name -> process = name))
         .compose(name -> loop.onLoop(connect.apply(loop.vertx())))
         .andThen(ifSucceeded(this::assemble))
-        .compose(none -> reachMajority(Backoff.ofRounds()))
-        .compose(none -> register())
+        .onSuccess(none -> reachMajority(Backoff.ofRounds()))
         .onFailure(joined::tryFail);
     return joined
         .future()
         .andThen(none -> timer.cancel())
-        .andThen(none -> warning.cancel())
         .andThen(
             ifSucceeded(
                 none ->
@@ -105,9 +107,19 @@ final class Node {
                         nodes.ids().size())));
   }
 
-  private void becomeOverdue() {
-    isOverdue = true;
-    logWait();
+  private void warnUntilJoined() {
+    if (!joined.future().isComplete()) {
+      isOverdue = true;
+      logWait();
+      loop.scheduler().after(REMINDER_MILLIS, this::warnUntilJoined);
+    }
+  }
+
+  private void waitBecause(String reason) {
+    if (!reason.equals(whyNotJoined)) {
+      whyNotJoined = reason;
+      logWait();
+    }
   }
 
   private void logWait() {
@@ -144,20 +156,27 @@ final class Node {
     blocklist = new NodeBlocklist(loop.scheduler(), probe, nodes, routes);
     predecessors = new Predecessors(loop.scheduler(), client, keys, id);
     haStore = new HaStore(data, expiry, keys, id);
+    if (opened.member() != null) {
+      loop.onLoop(opened.member().ended())
+          .onComplete(how -> joined.tryFail(ClusterErrors.memberEnded(Connection.whyEnded(how))));
+    }
   }
 
-  private Future<Void> reachMajority(Backoff backoff) {
-    return succeed()
-        .recover(
-            failure -> {
-              if (!ClusterErrors.isTemporary(failure) || joined.future().isComplete()) {
-                return Future.failedFuture(failure);
+  /** The attempts are not chained, because their number has no limit. */
+  private void reachMajority(Backoff backoff) {
+    Future.succeededFuture()
+        .compose(none -> succeed())
+        .onComplete(
+            reached -> {
+              if (reached.succeeded()) {
+                register();
+              } else if (ClusterErrors.isTemporary(reached.cause())
+                  && !joined.future().isComplete()) {
+                waitBecause(reached.cause().getMessage());
+                loop.scheduler().pause(backoff).onSuccess(none -> reachMajority(backoff));
+              } else {
+                joined.tryFail(reached.cause());
               }
-              if (!failure.getMessage().equals(whyNotJoined)) {
-                whyNotJoined = failure.getMessage();
-                logWait();
-              }
-              return loop.scheduler().pause(backoff).compose(none -> reachMajority(backoff));
             });
   }
 
@@ -171,20 +190,24 @@ final class Node {
             found -> found == null ? Future.succeededFuture() : predecessors.retireByMember(found));
   }
 
-  private Future<Void> register() {
+  private void register() {
     whyNotJoined = "its registration was not confirmed";
     new ClusterMirror(loop, connection.client(), keys, this::changed).start();
     // The write is repeated after a timeout. Anything else, such as a missing permission, is final.
-    return write()
-        .recover(
-            failure ->
-                failure instanceof BalsaException stall && !stall.kind().equals(ErrorKinds.TIMEOUT)
-                    ? Future.failedFuture(
-                        ClientErrors.refused(
-                            stall.status(),
-                            stall.kind(),
-                            "cannot join cluster " + keys.cluster() + ": " + own.lastFailure()))
-                    : Future.succeededFuture());
+    write()
+        .onFailure(
+            failure -> {
+              if (failure instanceof BalsaException stall
+                  && !stall.kind().equals(ErrorKinds.TIMEOUT)) {
+                joined.tryFail(
+                    ClientErrors.refused(
+                        stall.status(),
+                        stall.kind(),
+                        "cannot join cluster " + keys.cluster() + ": " + own.lastFailure()));
+              } else {
+                waitBecause(failure.getMessage());
+              }
+            });
   }
 
   /** Passes a change of the live keys to the part that it concerns. */
@@ -254,7 +277,9 @@ final class Node {
 
   Future<Void> publish(NodeInfo published) {
     info = published;
-    return predecessors.retireByAddress(published).compose(none -> write());
+    Future<Void> written = predecessors.retireByAddress(published).compose(none -> write());
+    // A failure would end the start, and so stop the member. The write is repeated anyway.
+    return connection.member() == null ? written : written.otherwiseEmpty();
   }
 
   private Future<Void> write() {

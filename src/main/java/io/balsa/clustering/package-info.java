@@ -39,7 +39,8 @@
  *   <li><b>The cluster is restored from a backup.</b> Each node gives up its lease at its next
  *       renewal, loses its locks, and registers again.
  *   <li><b>The store exceeds its quota.</b> Nodes cannot join or change their consumers until there
- *       is space.
+ *       is space. A node that runs a member waits for that, so that its member can serve the
+ *       deletions.
  * </ul>
  *
  * <h2>High availability</h2>
@@ -64,6 +65,10 @@
  * first time finds it. For that, a lookup makes one linearizable read, and falls back to the local
  * copy after 1 s. Vert.x caches the result and the manager keeps it up to date, but an address
  * without consumers is looked up for every message.
+ *
+ * <p>Other nodes learn a moment late that a consumer was unregistered. Vert.x drops the messages
+ * that they send to it meanwhile, without a reply, so such a request times out. Give requests a
+ * short send timeout, and repeat them.
  *
  * <p>Local consumers stay in memory. Every node holds a copy of all other consumers' addresses,
  * which have at most 4,096 characters; a longer one is refused as {@code invalid}.

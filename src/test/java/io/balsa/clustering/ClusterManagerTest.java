@@ -42,6 +42,8 @@ import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
 import io.vertx.core.VertxOptions;
 import io.vertx.core.buffer.Buffer;
+import io.vertx.core.eventbus.DeliveryOptions;
+import io.vertx.core.eventbus.MessageConsumer;
 import io.vertx.core.shareddata.Counter;
 import io.vertx.core.shareddata.Lock;
 import io.vertx.core.spi.VertxServiceProvider;
@@ -549,6 +551,73 @@ class ClusterManagerTest {
                 nodes.start(
                     BalsaClusterManager.member(TestMember.options(directory).setName("a b")))))
         .hasMessageContaining("a b");
+  }
+
+  @Test
+  void nodesWithMembersOutwaitAClientAndJoinWhenTheirClustersCome(@TempDir Path directory) {
+    List<List<BalsaOptions>> clusters =
+        List.of(
+            TestNodes.managedFounders(directory.resolve("managed")),
+            TestMember.cluster(3, directory.resolve("manual"), TestMember::small));
+    try (LogLines log = LogLines.of(BalsaClusterManager.class.getPackage())) {
+      List<Future<TestNode>> waiting =
+          clusters.stream()
+              .map(all -> nodes.start(BalsaClusterManager.member(all.getFirst(), nodes.options())))
+              .toList();
+      until("both wait", () -> log.count("INFO", "waiting to join") >= 2);
+
+      Future<TestNode> client =
+          nodes.start(BalsaClusterManager.client(TestNodes.clientOf(Ports.freeUrl())));
+      until("the client gives up", Duration.ofMinutes(3), client::isComplete);
+
+      assertThat(client.cause()).hasMessageContaining("within 120000 ms");
+      assertThat(waiting).noneMatch(Future::isComplete);
+      assertThat(log.count("WARN", "cannot join yet")).as("two of each node").isGreaterThan(5);
+      clusters.forEach(all -> startMembers(all.subList(1, 3)));
+      waiting.forEach(node -> assertThat(await(node).manager().isActive()).isTrue());
+    }
+  }
+
+  @Test
+  void aQuorumThatIsLostAsTheEventBusStartsDoesNotFailTheStart(@TempDir Path directory) {
+    List<BalsaOptions> members = TestMember.cluster(2, directory, TestMember::small);
+    List<TestNode> started = startMembers(members);
+    await(started.get(1).vertx().close());
+    BalsaClusterManager alone = started.get(0).manager();
+    NodeInfo info = new NodeInfo("127.0.0.1", Ports.free(), null);
+
+    await(Future.<Void>future(done -> alone.setNodeInfo(info, done)));
+
+    BalsaClusterManager peer = startMembers(members.subList(1, 2)).getFirst().manager();
+    until(
+        "its address is written",
+        () ->
+            info.equals(
+                await(
+                    Future.<NodeInfo>future(done -> peer.getNodeInfo(alone.getNodeId(), done))
+                        .otherwiseEmpty())));
+  }
+
+  @Test
+  void aRequestThatArrivesAfterItsConsumerHasGoneGetsNoReply() {
+    FaultyProxy proxy = FaultyProxy.start(vertx, member.port());
+    TestNode sender = nodes.client(proxy.url());
+    TestNode owner = nodes.client(member.url());
+    MessageConsumer<String> consumer = owner.consume("work");
+    await(consumer.completion());
+    await(owner.consume("other").completion());
+    await(Future.all(sender.request("work"), sender.request("other")));
+    proxy.freeze(); // The sender does not learn that the consumer has gone.
+    await(consumer.unregister());
+
+    DeliveryOptions brief = new DeliveryOptions().setSendTimeout(500);
+    Future<?> late = sender.vertx().eventBus().request("work", "who", brief);
+
+    assertThat(await(sender.request("other"))).as("on the same connection").isEqualTo(owner.id());
+    assertThat(failure(late)).hasMessageContaining("Timed out");
+    proxy.thaw();
+    until(() -> sender.consumers("work") == 0);
+    assertThat(failure(sender.request("work"))).hasMessageContaining("No handlers");
   }
 
   @Test

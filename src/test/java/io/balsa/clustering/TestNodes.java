@@ -3,7 +3,10 @@ package io.balsa.clustering;
 import static io.balsa.bus.Steps.ifSucceeded;
 import static io.balsa.kit.Await.await;
 
+import io.balsa.BalsaOptions;
 import io.balsa.client.BalsaClientOptions;
+import io.balsa.kit.Ports;
+import io.balsa.kit.TestMember;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
@@ -13,9 +16,12 @@ import io.vertx.core.eventbus.MessageConsumer;
 import io.vertx.core.shareddata.AsyncMap;
 import io.vertx.core.shareddata.Lock;
 import io.vertx.core.spi.cluster.RegistrationInfo;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.UUID;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.extension.AfterEachCallback;
 import org.junit.jupiter.api.extension.ExtensionContext;
 
@@ -72,6 +78,21 @@ public final class TestNodes implements AfterEachCallback {
 
   static BalsaClientOptions clientOf(String url) {
     return new BalsaClientOptions().setEndpoints(List.of(url));
+  }
+
+  /** Returns the options of three managed members, which form a cluster once all are running. */
+  static List<BalsaOptions> managedFounders(Path directory) {
+    List<String> seeds = Stream.generate(Ports::freeUrl).limit(3).toList();
+    return IntStream.range(0, seeds.size())
+        .mapToObj(
+            i ->
+                TestMember.small(directory.resolve("n" + i))
+                    .setName("n" + i)
+                    .setMembership("managed")
+                    .setFound("always")
+                    .setSeeds(seeds)
+                    .setListenPeerUrl(seeds.get(i)))
+        .toList();
   }
 
   public TestNode client(String url) {
