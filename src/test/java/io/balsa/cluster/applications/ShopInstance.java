@@ -24,22 +24,45 @@ final class ShopInstance implements AutoCloseable {
   private static final String LOG_REQUESTS = "-Dorg.slf4j.simpleLogger.log.app.Shop=debug";
   private static final Pattern ACCEPTED_WRITE =
       Pattern.compile("accepted PUT /(\\w+/[\\w-]+)[/\\r\\n]");
+  private static final List<String> SHOP = List.of(LOG_REQUESTS, "-jar", "target/shop.jar");
+  private static final List<String> WAREHOUSE =
+      List.of(
+          "-cp",
+          "target/shop.jar",
+          "app.Warehouse",
+          "-cluster",
+          "-cluster-host",
+          "127.0.0.1",
+          "--startup-timeout-seconds",
+          "31536000");
   private static final int ENDED_BY_SIGTERM = 143;
 
   private final Path project;
+  private final List<String> program;
   private final String file;
   private final JsonObject config;
   private final List<Program> runs = new ArrayList<>();
   private volatile boolean isStarting;
 
-  private ShopInstance(Path project, String file) throws IOException {
+  private ShopInstance(Path project, List<String> program, String file) throws IOException {
     this.project = project;
+    this.program = program;
     this.file = file;
     this.config = new JsonObject(Files.readString(project.resolve(file)));
   }
 
-  /** Prepares the instances of the sample's three configuration files, on free ports. */
+  /** Prepares three instances of the shop. */
   static List<ShopInstance> three(Path project) throws IOException {
+    return prepare(project, SHOP);
+  }
+
+  /** Prepares three instances of the sample's clustered program, {@code Warehouse}. */
+  static List<ShopInstance> threeWarehouses(Path project) throws IOException {
+    return prepare(project, WAREHOUSE);
+  }
+
+  /** Prepares the instances of the sample's three configuration files, on free ports. */
+  private static List<ShopInstance> prepare(Path project, List<String> program) throws IOException {
     var ports = new HashMap<String, Integer>();
     List<ShopInstance> instances = new ArrayList<>();
     for (String file : List.of("conf/n1.json", "conf/n2.json", "conf/n3.json")) {
@@ -48,7 +71,7 @@ final class ShopInstance implements AutoCloseable {
               .matcher(Files.readString(project.resolve(file)))
               .replaceAll(port -> "" + ports.computeIfAbsent(port.group(), key -> Ports.free()));
       Files.writeString(project.resolve(file), moved);
-      instances.add(new ShopInstance(project, file));
+      instances.add(new ShopInstance(project, program, file));
     }
     return instances;
   }
@@ -89,7 +112,9 @@ final class ShopInstance implements AutoCloseable {
 
   void start() throws IOException {
     isStarting = true;
-    runs.add(java(project, List.of(LOG_REQUESTS, "-jar", "target/shop.jar", "-conf", file)));
+    List<String> arguments = new ArrayList<>(program);
+    arguments.addAll(List.of("-conf", file));
+    runs.add(java(project, arguments));
   }
 
   void awaitReady() {

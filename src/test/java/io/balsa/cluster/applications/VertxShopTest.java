@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.cluster.Answer;
 import io.balsa.cluster.Servers;
+import io.balsa.cluster.applications.WarehouseCustomers.Delivery;
 import io.balsa.cluster.artifacts.MavenProject;
 import io.balsa.cluster.artifacts.MavenRepository;
 import io.balsa.jdk.BalsaStore;
@@ -15,6 +16,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Tag;
@@ -23,7 +25,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 
 /**
  * Runs three instances of the fat jar of {@code docs/vertx.md}, which meet through Hazelcast, under
- * the writes of {@link ShopCustomers}.
+ * the writes of {@link ShopCustomers} or the commands of {@link WarehouseCustomers}.
  */
 @Tag("slow")
 @Tag("packaged")
@@ -92,6 +94,47 @@ class VertxShopTest {
     shops.get(2).kill();
     until("the survivor has no leader", () -> survivor.reportsMetric("balsa_has_leader\\S* 0.*"));
     assertThat(survivor.web().get("/ready").status()).isEqualTo(200);
+  }
+
+  @Test
+  void aRolloutLosesNoCommandAndNoneTakesEffectTwice() throws Exception {
+    List<ShopInstance> warehouses = ShopInstance.threeWarehouses(build());
+    warehouses.forEach(servers::closeLater);
+    ShopInstance first = warehouses.getFirst();
+    first.start();
+    until(
+        "it waits", () -> first.log().stream().anyMatch(line -> line.contains("waiting to join")));
+    first.terminate();
+    for (ShopInstance warehouse : warehouses) {
+      warehouse.start();
+    }
+    warehouses.forEach(ShopInstance::awaitReady);
+    WarehouseCustomers customers = servers.closeLater(new WarehouseCustomers(warehouses));
+    customers.awaitProgress();
+
+    for (ShopInstance warehouse : warehouses) {
+      warehouse.terminate();
+      warehouse.start();
+      warehouse.awaitReady();
+      customers.awaitProgress();
+    }
+
+    Map<String, List<Delivery>> byItem = customers.finish();
+    System.out.println("commands: " + byItem.values().stream().mapToInt(List::size).sum());
+    BalsaStore store = servers.closeLater(BalsaStore.connect(first.clientUrl()));
+    assertThat(store.list("stock/")).isNotEmpty().hasSize(byItem.size());
+    byItem.forEach(
+        (item, deliveries) -> {
+          Delivery early = deliveries.getFirst();
+          assertThat(customers.deliver(early.id(), item, 0)).as("a repeat").isEqualTo(early);
+          assertThat(deliveries.stream().map(Delivery::count).sorted())
+              .as("the results of %s", item)
+              .isEqualTo(LongStream.rangeClosed(1, deliveries.size()).boxed().toList());
+          assertThat(store.get("stock/" + item).map(Item::text)).hasValue("" + deliveries.size());
+        });
+    for (ShopInstance warehouse : warehouses) {
+      assertThat(warehouse.log()).noneMatch(line -> line.contains("ERROR io.balsa"));
+    }
   }
 
   private static void letWaitsForTheLockExpire(BalsaStore store, List<ShopInstance> shops) {
