@@ -206,6 +206,7 @@ class ManualTest {
     known.addAll(List.of("help", "cert", "key")); // The last two with a prefix in the code.
     known.add("fail-with-body"); // An option of curl.
     known.add("deployment-timeout-seconds"); // An option of Vert.x's launcher.
+    known.add("startup-timeout-seconds"); // Another one.
     known.add("foreground"); // An option of timeout.
     for (String source :
         List.of("src/main/java/io/balsa/cli", "deploy/local", "src/test/run", ".ci")) {
