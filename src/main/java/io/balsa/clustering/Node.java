@@ -6,11 +6,11 @@ import io.balsa.client.BalsaException;
 import io.balsa.client.ErrorKinds;
 import io.balsa.client.KeyValue;
 import io.balsa.client.core.Backoff;
-import io.balsa.client.core.ClientContext;
 import io.balsa.client.core.ClientErrors;
 import io.balsa.client.core.Scheduler;
 import io.balsa.client.lease.ExpiryLeases;
 import io.balsa.client.spi.InternalClient;
+import io.balsa.data.Quorum;
 import io.balsa.data.Text;
 import io.balsa.protocol.NodeListing;
 import io.vertx.core.Context;
@@ -85,7 +85,7 @@ final class Node {
         runsMember && !options.hasJoinTimeout()
             ? Scheduler.Pending.NONE
             : loop.scheduler().after(limitMillis, this::giveUp);
-    long usualMillis = Math.min(ClientContext.USUAL_START_MILLIS, limitMillis / 2);
+    long usualMillis = Math.min(Quorum.USUAL_START_MILLIS, limitMillis / 2);
     loop.scheduler().after(usualMillis, this::warnUntilJoined);
     loop.scheduler()
         .processName()

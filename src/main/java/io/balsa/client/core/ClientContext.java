@@ -20,8 +20,6 @@ import java.util.function.Supplier;
  * context.
  */
 public final class ClientContext {
-  public static final long USUAL_START_MILLIS = Quorum.USUAL_START_MILLIS;
-
   private final Scheduler scheduler;
   private final List<Object> retained = new ArrayList<>(1);
   private volatile boolean closed; // Written on the scheduler, read by any thread.
@@ -44,7 +42,7 @@ public final class ClientContext {
 
   /** Records whether this client's embedded member has yet to reach its first quorum. */
   public void setStarting(boolean isStarting) {
-    usualStart = isStarting ? Deadline.in(USUAL_START_MILLIS, scheduler) : null;
+    usualStart = isStarting ? Deadline.in(Quorum.USUAL_START_MILLIS, scheduler) : null;
   }
 
   public boolean isStarting() {
