@@ -82,6 +82,11 @@ public final class CollectedWatch implements WatchHandle {
     proceed();
   }
 
+  /** Asks for a progress report, which follows all changes so far. */
+  public void requestProgress() {
+    source.progress();
+  }
+
   @Override
   public void close() {
     isClosed = true;

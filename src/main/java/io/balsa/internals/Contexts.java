@@ -2,6 +2,7 @@ package io.balsa.internals;
 
 import io.netty.channel.EventLoop;
 import io.netty.util.concurrent.EventExecutorGroup;
+import io.netty.util.concurrent.SingleThreadEventExecutor;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.Handler;
@@ -120,6 +121,24 @@ public final class Contexts {
   public static ScheduledFuture<?> schedule(
       Context context, long delay, TimeUnit unit, Runnable action) {
     return eventLoop(context).schedule(() -> emit(context, action), delay, unit);
+  }
+
+  /** Runs an action as soon as the context's event loop has no other task, or is shutting down. */
+  public static void whenWithoutTasks(Context context, Runnable action) {
+    SingleThreadEventExecutor loop = (SingleThreadEventExecutor) eventLoop(context);
+    Runnable check =
+        () -> {
+          if (loop.pendingTasks() == 0) {
+            action.run();
+          } else {
+            whenWithoutTasks(context, action);
+          }
+        };
+    if (loop.isShuttingDown()) {
+      action.run();
+    } else { // Two checks that were queued as tasks would keep seeing each other.
+      var _ = loop.schedule(check, 0, TimeUnit.NANOSECONDS);
+    }
   }
 
   /** Passes a failure to the context's exception handler, or logs it if there is none. */

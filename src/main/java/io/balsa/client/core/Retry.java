@@ -56,8 +56,10 @@ public final class Retry<T> {
     }
     long millis = backoff.nextMillis(scheduler.random());
     long remaining = deadline.remainingMillis();
-    scheduler.after(
-        Math.min(millis, remaining),
-        millis < remaining ? this::attempt : () -> outcome.fail(failure));
+    scheduler
+        .forSteps()
+        .after(
+            Math.min(millis, remaining),
+            millis < remaining ? this::attempt : () -> outcome.fail(failure));
   }
 }

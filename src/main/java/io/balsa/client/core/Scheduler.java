@@ -11,6 +11,10 @@ import java.util.random.RandomGenerator;
  *
  * <p>The client uses no other source of time or randomness. The same code can therefore run on a
  * Vert.x context in production, and deterministically in the simulator.
+ *
+ * <p>A test store treats timers by their purpose, so choose {@link #forCalendar}, {@link
+ * #forRenewals} or {@link #forSteps} where one fits. Other timers, such as time limits, run in real
+ * time there. Everywhere else, those three methods return the scheduler itself.
  */
 public interface Scheduler {
   /** A timer or a hook that has not run yet. */
@@ -44,6 +48,35 @@ public interface Scheduler {
 
   /** Runs an action after a delay, which is at least 1 ms. Cancel it only on this scheduler. */
   Pending after(long millis, Runnable action);
+
+  /**
+   * Returns the scheduler for the application's own times, such as a job's schedule or a key's
+   * expiry. In a test store, only the test moves its clock, and a delay of 0 means a step.
+   */
+  default Scheduler forCalendar() {
+    return this;
+  }
+
+  /**
+   * Returns the scheduler that times the renewals and the loss of leases. In a test store, its
+   * clock moves only while the client cannot renew.
+   */
+  default Scheduler forRenewals() {
+    return this;
+  }
+
+  /**
+   * Returns the scheduler for a delay that only paces the client, such as that before a retry. A
+   * test store cuts such a delay short, and waits for what follows it.
+   */
+  default Scheduler forSteps() {
+    return this;
+  }
+
+  /** Returns the hooks of the test store to which the client belongs, if any. */
+  default TestHooks hooks() {
+    return TestHooks.NONE;
+  }
 
   /**
    * Returns the calling verticle's scheduler. Outside of verticles, returns the scheduler that runs
@@ -111,10 +144,13 @@ public interface Scheduler {
     return delay(backoff.nextMillis(random()));
   }
 
-  /** Returns a future that completes on this scheduler after the given delay. */
+  /**
+   * Returns a future that completes on this scheduler after the given {@linkplain #forSteps pacing
+   * delay}.
+   */
   default Future<Void> delay(long millis) {
     Promise<Void> over = Promise.promise();
-    after(millis, over::complete);
+    forSteps().after(millis, over::complete);
     return over.future();
   }
 }

@@ -88,7 +88,7 @@ public final class KeptLease implements Lease, Expiring {
   /**
    * Starts to renew a lease.
    *
-   * @param requestedNanos when the lease was requested
+   * @param requestedNanos when the lease was requested, by {@link Scheduler#forRenewals}
    * @param deadline the time by which the lease must be {@link #usable}
    */
   public KeptLease(
@@ -99,12 +99,13 @@ public final class KeptLease implements Lease, Expiring {
       long requestedNanos,
       Deadline deadline) {
     this.clientContext = clientContext;
-    this.scheduler = clientContext.scheduler();
+    this.scheduler = clientContext.scheduler().forRenewals();
     this.link = link;
     this.info = granted.info();
     this.clusterId = granted.clusterId();
     this.use = use;
     this.ttlNanos = TimeUnit.SECONDS.toNanos(info.ttlSeconds());
+    scheduler.hooks().leaseKept(info.id(), givenUp.future());
     if (scheduler.nanos() - requestedNanos > ttlNanos / 2) {
       // The grant was slow because it first waited for an unresponsive member. The lease began at
       // an unknown time before now, so renew it before use.
@@ -113,7 +114,7 @@ public final class KeptLease implements Lease, Expiring {
           scheduler.after(
               Math.min(remainingMillis(), deadline.remainingMillis()),
               () -> useUnrenewed(requestedNanos));
-      renewAfter(0, () -> {});
+      renewAfter(scheduler, 0, () -> {});
     } else {
       this.requestedNanos = requestedNanos;
       scheduleTimers();
@@ -200,7 +201,7 @@ public final class KeptLease implements Lease, Expiring {
 
   private void scheduleTimers() {
     expiry = scheduler.after(remainingMillis(), this::ranOut);
-    renewAfter(millisUntil(ttlNanos / RENEWALS_PER_TTL), () -> {});
+    renewAfter(scheduler, millisUntil(ttlNanos / RENEWALS_PER_TTL), () -> {});
     usable.tryComplete(this);
   }
 
@@ -212,11 +213,11 @@ public final class KeptLease implements Lease, Expiring {
     }
   }
 
-  private void renewAfter(long millis, Runnable first) {
+  private void renewAfter(Scheduler timers, long millis, Runnable first) {
     renewals++;
     renewal.cancel();
     renewal =
-        scheduler.after(
+        timers.after(
             millis,
             () -> {
               first.run();
@@ -225,7 +226,7 @@ public final class KeptLease implements Lease, Expiring {
   }
 
   private void renew() {
-    renewAfter(hedgeMillis(), link.failover());
+    renewAfter(scheduler, hedgeMillis(), link.failover());
     long renewalNumber = renewals;
     // With an endless request timeout, the renewals of a long outage would otherwise pile up.
     confirm(isOverdue() ? Deadline.in(ttlNanos / NANOS_PER_MILLI, scheduler) : Deadline.NEVER)
@@ -233,7 +234,7 @@ public final class KeptLease implements Lease, Expiring {
             failure -> {
               if (!isOver() && renewalNumber == renewals) {
                 long millis = backoff.nextMillis(scheduler.random());
-                renewAfter(Math.min(millis, hedgeMillis()), () -> {});
+                renewAfter(scheduler.forSteps(), Math.min(millis, hedgeMillis()), () -> {});
               }
             });
   }
@@ -332,7 +333,7 @@ public final class KeptLease implements Lease, Expiring {
     if (!isOver()) {
       lose(failure);
       if (use != Use.BORROWED) {
-        scheduler.after(marginMillis(), this::revokeUntilAnswered);
+        scheduler.forSteps().after(marginMillis(), this::revokeUntilAnswered);
       }
     }
   }
@@ -403,7 +404,7 @@ public final class KeptLease implements Lease, Expiring {
           }
           if (isDetached) {
             stop();
-            expiry = scheduler.after(millis, revocation());
+            expiry = scheduler.forCalendar().after(millis, revocation());
           }
         });
   }

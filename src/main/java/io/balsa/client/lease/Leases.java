@@ -36,7 +36,7 @@ public final class Leases {
   }
 
   private Future<KeptLease> request(long ttlSeconds, KeptLease.Use use, ClientContext owner) {
-    long requestedNanos = clientContext.scheduler().nanos();
+    long requestedNanos = clientContext.scheduler().forRenewals().nanos();
     // The requests that share a lease for locks have their own deadlines, which may be much later.
     Deadline deadline =
         use == KeptLease.Use.LOCKS

@@ -30,7 +30,8 @@ record Revocation(ClientContext clientContext, Link link, String leaseId, long e
     return Retry.until(
             scheduler,
             deadline,
-            failure -> !clientContext.isClosed() && scheduler.nanos() - expiryNanos < 0,
+            failure ->
+                !clientContext.isClosed() && scheduler.forRenewals().nanos() - expiryNanos < 0,
             () -> link.send(LinkCalls.revokeLease(leaseId).until(deadline)))
         .recover(
             failure ->

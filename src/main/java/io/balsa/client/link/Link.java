@@ -111,6 +111,12 @@ public interface Link extends Sender {
     /** Lets as many bytes of further events come. */
     void credit(long bytes);
 
+    /**
+     * Asks for {@link WatchSink#progress} as soon as all changes so far have been delivered. Only a
+     * member in this process can be asked.
+     */
+    default void requestProgress() {}
+
     /** Ends it; the sink is not called any more. */
     void close();
   }

@@ -55,7 +55,7 @@ public record LinkCall<T>(
   }
 
   /** Whether only a member with a leader can answer this call. Finding out may encode the call. */
-  boolean needsQuorum() {
+  public boolean needsQuorum() {
     if (kind == RequestKind.GET || kind == RequestKind.RANGE) {
       return !"serializable".equals(remote.document().get().getString("consistency"));
     }

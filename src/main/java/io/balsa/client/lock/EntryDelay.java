@@ -87,7 +87,7 @@ final class EntryDelay {
       return false;
     }
     if (timer == null) {
-      timer = scheduler.after(end.remainingMillis(), this::expire);
+      timer = scheduler.forSteps().after(end.remainingMillis(), this::expire);
     }
     return true;
   }

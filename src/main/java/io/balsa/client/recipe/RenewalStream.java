@@ -25,7 +25,7 @@ public final class RenewalStream extends PlainStream<LeaseInfo> {
 
   @Override
   protected void start() {
-    long askedNanos = scheduler.nanos();
+    long askedNanos = scheduler.forRenewals().nanos();
     link.send(LinkCalls.keepAlive(leaseId)).onComplete(found -> keep(found, askedNanos), this::end);
   }
 

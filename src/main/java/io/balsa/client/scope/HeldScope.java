@@ -114,6 +114,21 @@ public class HeldScope implements Scope, Expiring {
     return outcome.future();
   }
 
+  /** Works like {@link #run}, for work that a routine starts and no caller waits for. */
+  final <T> Future<T> runInRoutine(Scheduler caller, Supplier<Future<T>> work) {
+    Scheduler.Pending reported =
+        clientContext
+            .scheduler()
+            .hooks()
+            .workBegan(acquisition.name(), this::mustEnd, acquisition.holder()::worksOn);
+    return run(caller, work).andThen(_ -> reported.cancel());
+  }
+
+  /** A leader's or an owner's work may go on until it is told to stop. */
+  boolean mustEnd() {
+    return acquisition.alarm().isComplete();
+  }
+
   private <T> Future<T> begin(Supplier<Future<T>> work) {
     Thread outer = acquisition.holder().enterThread();
     try {

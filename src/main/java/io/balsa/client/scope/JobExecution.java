@@ -21,6 +21,7 @@ import io.vertx.core.Promise;
 import java.time.Instant;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -150,15 +151,22 @@ public final class JobExecution extends HeldScope implements JobRun {
   private Future<Void> work(
       Scheduler caller, Function<? super JobExecution, ? extends Future<?>> work) {
     long limit = job.planner.timeoutMillis();
+    Scheduler calendar = scheduler.forCalendar();
     Scheduler.Pending timer =
-        limit == 0 ? Scheduler.Pending.NONE : scheduler.after(limit, () -> timeOut(limit));
-    startNanos = scheduler.nanos();
-    return run(caller, () -> work.apply(this).<Void>mapEmpty())
+        limit == 0 ? Scheduler.Pending.NONE : calendar.after(limit, () -> timeOut(limit));
+    startNanos = calendar.nanos();
+    Supplier<Future<Void>> task = () -> work.apply(this).mapEmpty();
+    return (job.planner.isScheduled() ? runInRoutine(caller, task) : run(caller, task))
         .andThen(
             ended -> {
               timer.cancel();
-              durationMillis = TimeUnit.NANOSECONDS.toMillis(scheduler.nanos() - startNanos);
+              durationMillis = TimeUnit.NANOSECONDS.toMillis(calendar.nanos() - startNanos);
             });
+  }
+
+  @Override
+  boolean mustEnd() {
+    return true;
   }
 
   private void timeOut(long limit) {

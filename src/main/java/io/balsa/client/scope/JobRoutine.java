@@ -60,6 +60,7 @@ final class JobRoutine {
   void attach(RoutineLoop loop, VerticleInstance owner) {
     routineLoop = loop;
     loop.keepBackoffAfterLongRounds();
+    loop.followCalendar();
     parts.scheduled().register(parts.keys().name(), loop, owner);
     loop.ended().onComplete(none -> control.close());
   }
@@ -122,6 +123,9 @@ final class JobRoutine {
       until = wait.until();
     }
     long millis = until - scheduler.wallMillis();
+    if (scheduler.hooks().hasExactCalendar()) {
+      return Math.max(0, millis);
+    }
     if (millis <= 0 || millis >= SLEEP_MILLIS_MAX) {
       return millis <= 0 ? 1 : SLEEP_MILLIS_MAX;
     }

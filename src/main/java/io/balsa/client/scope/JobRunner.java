@@ -65,7 +65,7 @@ final class JobRunner {
     this.keys = parts.keys();
     this.planner = planner;
     this.onControlRead = onControlRead;
-    this.recordUpdater = new JobRecordUpdater(scheduler, keys, planner);
+    this.recordUpdater = new JobRecordUpdater(scheduler.forCalendar(), keys, planner);
     this.shared = new JobExecution.Shared(parts.clientContext(), keys, planner);
   }
 

@@ -33,7 +33,8 @@ final class PartitionPacer {
   private void admitWaiting() {
     while (steps < STEPS_PER_TURN && !waiting.isEmpty()) {
       if (steps++ == 0) {
-        scheduler.after(1, this::beginTurn); // Unlike a queued task, a timer lets I/O go first.
+        // Unlike a queued task, a timer lets I/O go first.
+        scheduler.forSteps().after(1, this::beginTurn);
       }
       waiting.remove().complete();
     }

@@ -169,7 +169,7 @@ final class PartitionPresence {
     timer.cancel();
     timerRank = rank;
     if (rank != NO_TIMER) {
-      timer = scheduler.after(GATHER_MILLIS + rank * MILLIS_PER_RANK, this::writePlan);
+      timer = scheduler.forSteps().after(GATHER_MILLIS + rank * MILLIS_PER_RANK, this::writePlan);
     }
   }
 

@@ -65,7 +65,7 @@ public record QueueElection(
   private static <T> Future<Long> runAndResign(
       HeldScope scope, Scheduler caller, Function<? super HeldScope, Future<T>> work) {
     return scope
-        .run(caller, () -> work.apply(scope))
+        .runInRoutine(caller, () -> work.apply(scope))
         .map(RoutineLoop.PAUSE_MILLIS)
         .eventually(() -> scope.release());
   }

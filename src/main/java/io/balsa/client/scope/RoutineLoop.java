@@ -45,6 +45,7 @@ public final class RoutineLoop implements ClientRoutine {
   private boolean beganInUsualStart; // Whether the round's failure would be no sign of an outage.
   private boolean isWoken; // Whether the next round should start without a delay.
   private boolean keepsBackoff;
+  private boolean followsCalendar;
   private long roundBeganNanos;
 
   /**
@@ -93,6 +94,11 @@ public final class RoutineLoop implements ClientRoutine {
     keepsBackoff = true;
   }
 
+  /** Declares that the delays between rounds are the application's times, as a job's are. */
+  void followCalendar() {
+    followsCalendar = true;
+  }
+
   /** Begins a round. Must be called on the client's scheduler. */
   void start() {
     if (isEnding()) {
@@ -115,7 +121,7 @@ public final class RoutineLoop implements ClientRoutine {
     workBackoff.reset();
     if (call == null && !isEnding()) {
       timer.cancel();
-      timer = scheduler.after(1, this::start);
+      timer = scheduler.forSteps().after(1, this::start);
     }
   }
 
@@ -129,9 +135,19 @@ public final class RoutineLoop implements ClientRoutine {
       ended.tryComplete();
     } else {
       long millis = delayMillis(outcome);
-      timer = scheduler.after(isWoken ? 1 : millis, this::start);
+      timer = schedulerAfter(outcome).after(isWoken ? 1 : millis, this::start);
     }
     over.end();
+  }
+
+  /** Unless the round has come to its own end, the next one only repeats it. */
+  private Scheduler schedulerAfter(AsyncResult<Long> outcome) {
+    boolean hasWorkFailed =
+        outcome.cause() instanceof WorkFailure failure && !failure.isCancellation();
+    if (isWoken || (outcome.failed() && !hasWorkFailed)) {
+      return scheduler.forSteps();
+    }
+    return followsCalendar ? scheduler.forCalendar() : scheduler;
   }
 
   private void log(WorkFailure failure) {

@@ -377,6 +377,11 @@ public final class LocalLink implements Link {
     }
 
     @Override
+    public void requestProgress() {
+      toHome.execute(() -> watch.requestProgress());
+    }
+
+    @Override
     public void close() {
       closed = true;
       toHome.execute(() -> watch.close());
