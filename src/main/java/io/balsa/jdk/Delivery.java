@@ -1,5 +1,6 @@
 package io.balsa.jdk;
 
+import io.balsa.client.core.Scheduler;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.streams.ReadStream;
@@ -28,6 +29,7 @@ final class Delivery<T> {
   private final Runnable closeHook = this::streamEnded;
   private final Deque<Runnable> steps = new ArrayDeque<>();
   private boolean isRunning; // Guarded by steps.
+  private Scheduler.Pending reported = Scheduler.Pending.NONE; // Guarded by steps.
   private volatile boolean isClosed;
 
   private Delivery(Loop loop, Executor executor, ReadStream<T> stream, Consumer<T> listener) {
@@ -65,6 +67,7 @@ final class Delivery<T> {
         return;
       }
       isRunning = true;
+      reported = loop.hooks().workBegan("a subscription's listener", () -> true, _ -> false);
     }
     executor.execute(this::runSteps);
   }
@@ -100,6 +103,9 @@ final class Delivery<T> {
   private Runnable nextStep() {
     synchronized (steps) {
       isRunning = !steps.isEmpty();
+      if (!isRunning) {
+        reported.cancel();
+      }
       return steps.poll();
     }
   }

@@ -74,6 +74,9 @@ public interface InternalClient extends BalsaClient {
   /** Runs a transaction that is safe to apply more than once, so it is retried like a read. */
   Future<TxnResult> idempotentTxn(Txn txn);
 
+  /** Returns the way to the cluster, which a test store shares among its instances. */
+  Link link();
+
   /** The request timeout. */
   long timeoutMillis();
 
