@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.extension.ExtensionContext.Store;
 
 /**
@@ -39,13 +40,23 @@ public final class BalsaEndpoint implements AutoCloseable, Store.CloseableResour
    * @throws IllegalStateException if that fails
    */
   static BalsaEndpoint start(Vertx vertx, List<Machine<?, ?>> machines) {
+    String anyPort = "http://" + HOST + ":0";
+    return start(
+        vertx,
+        machines,
+        options -> options.setListenClientUrls(List.of(anyPort)).setListenPeerUrl(anyPort));
+  }
+
+  /** Starts one that has no {@link #url}. */
+  static BalsaEndpoint startWithoutPorts(Vertx vertx, List<Machine<?, ?>> machines) {
+    return start(vertx, machines, UnaryOperator.identity());
+  }
+
+  private static BalsaEndpoint start(
+      Vertx vertx, List<Machine<?, ?>> machines, UnaryOperator<BalsaOptions> ports) {
     TemporaryStore store = new TemporaryStore();
     try {
-      String anyPort = "http://" + HOST + ":0";
-      BalsaOptions options =
-          new BalsaOptions(new JsonObject(store.defaults()))
-              .setListenClientUrls(List.of(anyPort))
-              .setListenPeerUrl(anyPort);
+      BalsaOptions options = ports.apply(new BalsaOptions(new JsonObject(store.defaults())));
       machines.forEach(options::addMachine);
       return new BalsaEndpoint(store, await(Balsa.start(vertx, options)));
     } catch (RuntimeException e) {

@@ -27,13 +27,17 @@ import org.junit.jupiter.api.extension.ParameterResolver;
  * }
  * }</pre>
  *
+ * <p>A parameter of the type {@link VertxTestStore} gets a separate store, whose time and faults
+ * the test controls.
+ *
  * <p>The store and its temporary directory are removed after each test. The same store is passed to
  * {@code @BeforeEach} methods and the test. To share one store among the tests of a class, request
  * it in {@code @BeforeAll} or the constructor. Tests may run in parallel. If the member cannot
  * start, parameter resolution fails.
  *
  * <p>The extension needs only {@code io.balsa:balsa} in test scope, and {@code junit-jupiter} 5.8
- * or later. With {@code balsa-shaded}, use a temporary {@code BalsaMember} instead.
+ * or later. With {@code balsa-shaded}, use a {@code TestStore} or a temporary {@code BalsaMember}
+ * instead.
  */
 public final class BalsaExtension implements ParameterResolver {
   private static final Namespace NAMESPACE = Namespace.create(BalsaExtension.class);
@@ -62,7 +66,7 @@ public final class BalsaExtension implements ParameterResolver {
   @Override
   public boolean supportsParameter(ParameterContext parameter, ExtensionContext context) {
     Class<?> type = parameter.getParameter().getType();
-    return type == BalsaEndpoint.class || type == BalsaClient.class;
+    return type == BalsaEndpoint.class || type == BalsaClient.class || type == VertxTestStore.class;
   }
 
   @Override
@@ -75,6 +79,14 @@ public final class BalsaExtension implements ParameterResolver {
             .getStore(NAMESPACE)
             .getOrComputeIfAbsent(SharedVertx.class, type -> new SharedVertx(), SharedVertx.class)
             .vertx;
+    if (parameter.getParameter().getType() == VertxTestStore.class) {
+      return context
+          .getStore(NAMESPACE)
+          .getOrComputeIfAbsent(
+              VertxTestStore.class,
+              type -> VertxTestStore.start(vertx, machines),
+              VertxTestStore.class);
+    }
     BalsaEndpoint endpoint =
         context
             .getStore(NAMESPACE)

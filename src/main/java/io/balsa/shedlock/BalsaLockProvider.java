@@ -10,6 +10,7 @@ import io.balsa.jdk.Lease;
 import io.balsa.jdk.Operation;
 import io.balsa.jdk.OperationResult;
 import io.balsa.jdk.Txn;
+import io.balsa.teststore.StoreTime;
 import io.balsa.transaction.SpringTransaction;
 import java.time.Duration;
 import java.util.Collections;
@@ -20,6 +21,7 @@ import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 import net.javacrumbs.shedlock.core.AbstractSimpleLock;
 import net.javacrumbs.shedlock.core.ExtensibleLockProvider;
@@ -65,7 +67,8 @@ public final class BalsaLockProvider implements ExtensibleLockProvider {
   private final BalsaStore balsa;
   private final OpenLocks openLocks;
   private final Map<Unlock, Hold> deferred = new ConcurrentHashMap<>();
-  private final long originNanos = System.nanoTime();
+  private final LongSupplier nanos;
+  private final long originNanos;
   // A lock's value is this text, followed by its deadline on this provider's clock.
   private final String signature =
       "host=" + Utils.getHostname() + " provider=" + UUID.randomUUID() + " deadline=";
@@ -87,6 +90,8 @@ public final class BalsaLockProvider implements ExtensibleLockProvider {
   public BalsaLockProvider(BalsaStore balsa) {
     this.balsa = Objects.requireNonNull(balsa, "balsa");
     this.openLocks = OpenLocks.of(balsa);
+    this.nanos = balsa instanceof StoreTime ofTest ? ofTest::nanos : System::nanoTime;
+    this.originNanos = nanos.getAsLong();
   }
 
   /**
@@ -167,7 +172,7 @@ public final class BalsaLockProvider implements ExtensibleLockProvider {
 
   /** Returns the time on this provider's monotonic clock. */
   private Duration now() {
-    return Duration.ofNanos(System.nanoTime() - originNanos);
+    return Duration.ofNanos(nanos.getAsLong() - originNanos);
   }
 
   private boolean hasPassed(Duration deadline) {
@@ -212,8 +217,8 @@ public final class BalsaLockProvider implements ExtensibleLockProvider {
       this.key = PREFIX + configuration.getName();
       this.atMostUntil = now().plus(bounded(configuration.getLockAtMostFor()));
       this.atLeastUntil = now().plus(bounded(configuration.getLockAtLeastFor()));
-      this.openLock =
-          new OpenLocks.OpenLock(configuration.getName(), originNanos + atMostUntil.toNanos());
+      long expiryNanos = System.nanoTime() + atMostUntil.minus(now()).toNanos();
+      this.openLock = new OpenLocks.OpenLock(configuration.getName(), expiryNanos);
       this.leases = leases;
     }
 

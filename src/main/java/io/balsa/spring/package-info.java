@@ -52,6 +52,9 @@
  * TLS, {@code auth-token}, quota, memory budget and {@code skip-commands}. It opens a port only for
  * a URL with port 0, as in {@code balsa.member.listen-client-urls=http://127.0.0.1:0}.
  *
+ * <p>To control time and faults, define an instance of a {@link io.balsa.jdk.TestStore} as the
+ * {@code BalsaStore} bean.
+ *
  * <p>A test may also replace the store with a mock. The metrics then call the mock from background
  * threads, unless the test sets {@code balsa.autoconfigure=false}.
  *

@@ -268,6 +268,20 @@ class ShadedJarTest {
   }
 
   @Test
+  void aTestStoreRunsOnTheModulePathAndLetsTheJvmEnd() throws Exception {
+    Output output =
+        Subprocess.run(
+            System.getProperty("java.home") + "/bin/java",
+            "-XX:TieredStopAtLevel=1",
+            "--module-path=" + path(JAR, libraries("slf4j-api-.*")),
+            "--add-modules=io.balsa",
+            "--class-path=" + application(),
+            ShadedTestStore.class.getName());
+
+    assertThat(output.ok().lines()).containsExactly("a", "b");
+  }
+
+  @Test
   void discoveryWithoutHazelcastIsRefusedWithTheCure() throws Exception {
     assertThat(runAsModule("hazelcast", application()).ok())
         .startsWith("refused: ")
