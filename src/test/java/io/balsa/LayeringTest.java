@@ -89,10 +89,22 @@ class LayeringTest {
                   "config.TemporaryStore",
                   "machine",
                   "client",
+                  "client.core.ClientContext",
                   "client.scope",
                   "client.spi",
+                  "teststore",
                   "Balsa",
                   "BalsaOptions")),
+          entry(
+              "teststore",
+              List.of(
+                  "client",
+                  "client.core",
+                  "client.link",
+                  "client.link.local",
+                  "client.spi",
+                  "engine.request",
+                  "protocol")),
           entry(
               "jdk",
               List.of(
@@ -132,6 +144,7 @@ class LayeringTest {
                   "client.scope.RoutineLoop",
                   "client.scope.Shutdown",
                   "client.watch.FirstQuorum",
+                  "teststore",
                   "client.spi",
                   "doctor",
                   "Balsa",
@@ -170,6 +183,7 @@ class LayeringTest {
               List.of(
                   "jdk",
                   "transaction",
+                  "teststore.StoreTime",
                   "client.BalsaException",
                   "client.ErrorKinds",
                   "client.OutcomeUnknownException")),
@@ -828,6 +842,7 @@ class LayeringTest {
             "io.balsa.micrometer",
             "io.balsa.rxjava3..",
             "io.balsa.junit5",
+            "io.balsa.teststore",
             "io.balsa.jdk",
             "io.balsa")
         .should()

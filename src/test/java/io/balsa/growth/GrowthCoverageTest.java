@@ -36,6 +36,8 @@ class GrowthCoverageTest {
           "jdk.ClientSettings jdk.MemberSettings clustering.BalsaClusterOptions",
           "it is declared again only for the generator of the RxJava API",
           "client.ValueChangeStream#pipe client.ValueChangeStream#pipeTo",
+          "it lives for one test",
+          "jdk.TestStore",
           "the application implements it",
           "jdk.Work jdk.Computation",
           "it starts or stops a member or node, and so happens once in that object's life",
