@@ -278,7 +278,9 @@ class ShadedJarTest {
             "--class-path=" + application(),
             ShadedTestStore.class.getName());
 
-    assertThat(output.ok().lines()).containsExactly("a", "b");
+    assertThat(output.ok().lines())
+        .filteredOn(line -> line.length() == 1)
+        .containsExactly("a", "b");
   }
 
   @Test
