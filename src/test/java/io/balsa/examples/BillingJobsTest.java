@@ -4,9 +4,8 @@ import static io.balsa.kit.Await.until;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.jdk.BalsaMember;
-import io.balsa.jdk.Job;
+import io.balsa.jdk.JobHandle;
 import io.balsa.jdk.Routine;
-import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -67,7 +66,7 @@ class BillingJobsTest {
     try (BalsaMember balsa = BalsaMember.startTemporary()) {
       new BillingJobs().monthlyBilling(balsa, billing, "0 0 3 1 * *");
 
-      Job job = balsa.job("billing", Duration.ofDays(1)); // Commands need only the name.
+      JobHandle job = balsa.job("billing");
       job.runNow();
       until(() -> job.info().lastSuccess().isPresent());
     }

@@ -42,7 +42,8 @@ class GrowthCoverageTest {
           "jdk.Work jdk.Computation",
           "it starts or stops a member or node, and so happens once in that object's life",
           "Balsa#start Balsa#stop jdk.BalsaMember#start jdk.BalsaMember#startAsync"
-              + " jdk.BalsaMember#startTemporary clustering.BalsaClusterManager#member"
+              + " jdk.AotTraining jdk.BalsaMember#startTemporary"
+              + " clustering.BalsaClusterManager#member"
               + " clustering.BalsaClusterManager#init clustering.BalsaClusterManager#join"
               + " clustering.BalsaClusterManager#leave clustering.BalsaClusterManager#nodeListener"
               + " clustering.BalsaClusterManager#registrationListener"

@@ -214,7 +214,9 @@ final class JdkCalls {
     store.put("expiring", "text", BRIEF);
     store.put("expiring", new byte[1], BRIEF);
     done(store.putAsync("expiring", "text", BRIEF), store.putAsync("expiring", new byte[1], BRIEF));
-    use(store.putIfMissing("expiring", "text", BRIEF), store.putIfMissing("expiring", VALUE, BRIEF));
+    use(
+        store.putIfMissing("expiring", "text", BRIEF),
+        store.putIfMissing("expiring", VALUE, BRIEF));
     done(
         store.putIfMissingAsync("expiring", "text", BRIEF),
         store.putIfMissingAsync("expiring", VALUE, BRIEF));

@@ -32,6 +32,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.stream.IntStream;
 import net.javacrumbs.shedlock.core.LockConfiguration;
 import net.javacrumbs.shedlock.core.SimpleLock;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
@@ -179,6 +180,24 @@ class TestStoreTest {
     store.advance(MILLI);
 
     assertThat(mirror.items()).extracting(Item::key).containsExactly("sessions/2");
+  }
+
+  record Quota(int perMinute) {}
+
+  @Test
+  void anObserverOfManyValuesHasSeenAllChangesWhenTheStoreIsIdle() {
+    BalsaStore owner = store.connect("owner");
+    IntStream.range(0, 1_000)
+        .mapToObj(i -> owner.putAsync("tenants/" + i, "{}").toCompletableFuture())
+        .toList()
+        .forEach(put -> put.join());
+    List<String> changed = new CopyOnWriteArrayList<>();
+    owner.values("tenants/", Quota.class, new Quota(1)).observe(each -> changed.add(each.name()));
+
+    owner.deletePrefix("tenants/");
+    store.awaitIdle();
+
+    assertThat(changed).hasSize(2_000);
   }
 
   @Test

@@ -132,7 +132,7 @@ final class EntryStream<T> extends LazyStream<ValueChange<T>, ValueChange<T>, Va
       report.run();
     }
     // Netty runs a chain of tasks for up to a second before it turns to its sockets and timers.
-    whenTaken(reports.size() < SLICE_CHANGES ? next : () -> scheduler.after(1, next));
+    whenTaken(reports.size() < SLICE_CHANGES ? next : () -> scheduler.forSteps().after(1, next));
   }
 
   private void reportGood(String key, ValueChange<T> change, String warning) {

@@ -128,7 +128,8 @@ public final class TypedValues<T> implements SharedValues<T> {
       if (page.next() == null) {
         done.complete(Collections.unmodifiableList(entries));
       } else {
-        clientContext.scheduler().after(1, this::readPage); // Lets sockets and timers go first.
+        // A timer lets sockets and other timers go first.
+        clientContext.scheduler().forSteps().after(1, this::readPage);
       }
       return null;
     }
