@@ -19,7 +19,7 @@ final class AotRecorder implements AutoCloseable {
   private static final Duration RUN_MAX = Duration.ofMinutes(20); // Also for an emulated processor.
 
   private final Path jar;
-  private final Path folder = Files.createTempDirectory("balsa-archive");
+  private final Path folder = Files.createTempDirectory("balsa-archive").toAbsolutePath();
   private final List<Process> processes = new ArrayList<>();
 
   /** A running JVM, whose output goes to a file. */
