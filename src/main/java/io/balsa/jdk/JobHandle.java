@@ -44,7 +44,8 @@ public class JobHandle {
    * job. An instance that schedules the job then runs it; this method does not wait for that.
    *
    * <p>The request is refused as {@code conflict} if the job is paused, or if its current period is
-   * done.
+   * done. A handle without a schedule also refuses it, as {@code key-not-found}, if neither the
+   * store nor this client knows the job.
    */
   public void runNow() {
     command(job::runNow).get();

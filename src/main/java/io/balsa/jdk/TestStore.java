@@ -44,7 +44,8 @@ import java.util.function.Supplier;
  *   <li>The runs of scheduled jobs that were due have ended, and are recorded.
  *   <li>Locks, leaderships and partitions have passed to their next holders. Their tasks have been
  *       started, and the tasks that were cancelled have ended.
- *   <li>The listeners of watches, mirrors and observers have received all changes.
+ *   <li>The listeners of watches, mirrors and observers have received all changes. A handler on a
+ *       virtual thread may still await.
  * </ul>
  *
  * <p>Work in a paused or crashed instance is not awaited. If the store does not become idle within
@@ -249,7 +250,10 @@ public final class TestStore implements AutoCloseable {
     await(() -> store.setOutage(true));
   }
 
-  /** Ends the outage, and waits until the instances have recovered from it. */
+  /**
+   * Ends the outage, and waits until the instances have recovered from it. As on a real cluster, no
+   * expiring key or ShedLock lock ends in the next 10 s, or within its TTL if that is shorter.
+   */
   public void endOutage() {
     await(() -> store.setOutage(false));
   }

@@ -259,6 +259,8 @@ public final class ControlledStore {
           isInOutage = begins;
           if (begins) {
             instances.forEach(instance -> instance.link().loseQuorum());
+          } else {
+            leases.grantGrace();
           }
         });
   }

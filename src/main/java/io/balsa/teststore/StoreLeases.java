@@ -21,6 +21,7 @@ import java.util.concurrent.TimeUnit;
  */
 final class StoreLeases {
   private static final long MEMBER_TTL_SECONDS = TimeUnit.DAYS.toSeconds(365);
+  private static final int GRACE_IN_SHORTEST_LEASES = 5; // As on a member.
 
   private final class Lease {
     private final String id;
@@ -142,6 +143,19 @@ final class StoreLeases {
     if (lease != null && lease.endMillis == null) {
       lease.holder = isLost ? lease.holder : null;
       lease.expireAfter(lease.ttlSeconds);
+    }
+  }
+
+  /**
+   * Gives the leases that nobody renews a new leader's grace. Those of a crashed or paused instance
+   * end as its fault has promised.
+   */
+  void grantGrace() {
+    for (Lease lease : leases.values()) {
+      long seconds = Math.min(lease.ttlSeconds, GRACE_IN_SHORTEST_LEASES * ttlSecondsMin);
+      if (lease.holder == null && lease.info().remainingSeconds() < seconds) {
+        lease.expireAfter(seconds);
+      }
     }
   }
 

@@ -21,6 +21,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
+import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -109,6 +110,18 @@ class JobTest {
     assertThatThrownBy(() -> balsa.job("a/b"))
         .isInstanceOfSatisfying(
             RefusedException.class, refusal -> assertThat(refusal.kind()).isEqualTo("invalid"));
+  }
+
+  @Test
+  void aHandleRefusesToRunAMisspeltName() {
+    JobHandle misspelt = balsa.job("biling");
+
+    for (ThrowingCallable run : List.<ThrowingCallable>of(misspelt::runNow, misspelt::runAgain)) {
+      assertThatThrownBy(run)
+          .isInstanceOfSatisfying(
+              RefusedException.class, no -> assertThat(no.kind()).isEqualTo("key-not-found"));
+    }
+    assertThat(balsa.jobs()).isEmpty();
   }
 
   @Test

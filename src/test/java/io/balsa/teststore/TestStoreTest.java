@@ -31,6 +31,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.IntStream;
 import net.javacrumbs.shedlock.core.LockConfiguration;
@@ -198,6 +199,33 @@ class TestStoreTest {
     store.awaitIdle();
 
     assertThat(changed).hasSize(2_000);
+  }
+
+  /** A value above 0 takes until the latch opens. */
+  record Slow(int number) {
+    static final CountDownLatch MAY_END = new CountDownLatch(1);
+
+    Slow {
+      try {
+        assertThat(number == 0 || MAY_END.await(30, TimeUnit.SECONDS)).isTrue();
+      } catch (InterruptedException e) {
+        throw new AssertionError(e);
+      }
+    }
+  }
+
+  @Test
+  void theStoreIsNotIdleWhileAnObserverDecodesAValue() {
+    b.values("slow/", Slow.class, new Slow(0)).observe(each -> seen.add(each.name()));
+    store.setWaitLimit(Duration.ofMillis(200));
+
+    a.put("slow/x", "{\"number\":1}");
+
+    assertThatThrownBy(store::awaitIdle).hasMessageContaining("a typed value's constructor");
+    Slow.MAY_END.countDown();
+    store.setWaitLimit(Duration.ofSeconds(30));
+    store.awaitIdle();
+    assertThat(seen).containsExactly("x");
   }
 
   @Test
@@ -437,6 +465,9 @@ class TestStoreTest {
 
     assertThat(seen).containsExactly("a stopped", "a 2027-01-03T12:00:00Z #1");
     assertThat(leader()).isEqualTo("a");
+    store.advance(Duration.ofSeconds(10).minus(MILLI));
+    assertThat(b.get("expiring")).as("in the grace period").isPresent();
+    store.advance(MILLI);
     assertThat(b.get("expiring")).isEmpty();
   }
 

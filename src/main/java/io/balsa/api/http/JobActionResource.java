@@ -118,7 +118,7 @@ final class JobActionResource {
   }
 
   private void write(JobState state) {
-    if (!state.wasScheduled() && state.controlKey() == null) {
+    if (!state.exists()) {
       exchange.refuse(
           Problem.of(Refusal.KEY_NOT_FOUND, "the cluster has no job " + Problem.quote(name)));
       return;

@@ -127,6 +127,10 @@ public final class ClientErrors {
     return invalid;
   }
 
+  public static RefusedException noJob(String name) {
+    return refused(NOT_FOUND, ErrorKinds.KEY_NOT_FOUND, "the cluster has no job '" + name + "'");
+  }
+
   public static RefusedException tooMany(String detail) {
     return refused(TOO_MANY_REQUESTS, ErrorKinds.TOO_MANY_REQUESTS, detail);
   }

@@ -90,6 +90,11 @@ public record JobState(
     return lockKey != null && lockKey.createRevision() == record().token();
   }
 
+  /** Returns whether the store has any key of the job, if only a command. */
+  public boolean exists() {
+    return wasScheduled() || controlKey != null;
+  }
+
   /** Returns false if no instance has left a trace of the job, as with a misspelt name. */
   public boolean wasScheduled() {
     return doneKey != null || recordKey != null || lockKey != null;

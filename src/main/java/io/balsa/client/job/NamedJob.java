@@ -3,14 +3,24 @@ package io.balsa.client.job;
 import io.balsa.client.JobHandle;
 import io.balsa.client.JobInfo;
 import io.balsa.client.core.ClientContext;
+import io.balsa.client.core.ClientErrors;
 import io.vertx.core.Future;
+import java.util.function.BooleanSupplier;
 
 /** Implements {@link JobHandle}, by reading and writing the job's keys. */
 public class NamedJob implements JobHandle {
   private final ClientContext clientContext;
   private final JobKeys keys;
+  private final BooleanSupplier isKnownHere;
 
-  public NamedJob(ClientContext clientContext, JobKeys keys) {
+  /**
+   * Creates a handle.
+   *
+   * @param isKnownHere whether this client has a schedule for the job, which the store may not know
+   *     yet. It is asked on the client's scheduler
+   */
+  public NamedJob(ClientContext clientContext, JobKeys keys, BooleanSupplier isKnownHere) {
+    this.isKnownHere = isKnownHere;
     this.clientContext = clientContext;
     this.keys = keys;
   }
@@ -37,17 +47,17 @@ public class NamedJob implements JobHandle {
 
   @Override
   public Future<Void> runNow() {
-    return apply(new JobAction.RunNow(false, null));
+    return run(new JobAction.RunNow(false, null));
   }
 
   @Override
   public Future<Void> runAgain() {
-    return apply(new JobAction.RunNow(true, null));
+    return run(new JobAction.RunNow(true, null));
   }
 
   @Override
   public Future<Void> runAgain(long lastDoneMillis) {
-    return apply(new JobAction.RunNow(true, lastDoneMillis));
+    return run(new JobAction.RunNow(true, lastDoneMillis));
   }
 
   @Override
@@ -58,6 +68,20 @@ public class NamedJob implements JobHandle {
   @Override
   public Future<Void> resume() {
     return apply(new JobAction.Resume());
+  }
+
+  /** A run of a misspelt name would be reported as accepted, and would never happen. */
+  private Future<Void> run(JobAction action) {
+    return clientContext.call(
+        () ->
+            isKnownHere.getAsBoolean()
+                ? keys.apply(action)
+                : keys.read()
+                    .compose(
+                        state ->
+                            state.exists()
+                                ? keys.apply(action)
+                                : Future.failedFuture(ClientErrors.noJob(keys.name()))));
   }
 
   /** Applies an operator's command. */

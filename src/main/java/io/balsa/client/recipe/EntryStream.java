@@ -13,7 +13,6 @@ import io.balsa.client.watch.Watches;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import java.util.List;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 
 /**
@@ -95,10 +94,11 @@ final class EntryStream<T> extends LazyStream<ValueChange<T>, ValueChange<T>, Va
     int end = Math.min(from + SLICE_CHANGES, changes.size());
     List<Change> slice = changes.subList(from, end);
     Runnable next = () -> decodeFrom(changes, end);
-    var _ =
-        CompletableFuture.supplyAsync(() -> slice.stream().map(this::decode).toList(), decoder)
-            .whenComplete(
-                (reports, failure) -> scheduler.later(() -> report(reports, failure, next)));
+    Decoding.run(
+        scheduler,
+        decoder,
+        () -> slice.stream().map(this::decode).toList(),
+        (reports, failure) -> report(reports, failure, next));
   }
 
   /** Runs the type's constructor, on any thread. Returns the step that reports the result. */

@@ -93,7 +93,7 @@ final class ValueFormat<T> {
     }
 
     Buffer encode(T after) {
-      Objects.requireNonNull(after, "the function's result");
+      Objects.requireNonNull(after, "the function of an update must not return null");
       try {
         byte[] bytes = converter.encode(key, after);
         converter.finish();

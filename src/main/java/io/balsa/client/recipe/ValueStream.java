@@ -9,7 +9,6 @@ import io.balsa.client.WatchOptions;
 import io.balsa.client.watch.LazyStream;
 import io.balsa.client.watch.Watches;
 import io.vertx.core.streams.ReadStream;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 
 /**
@@ -76,9 +75,7 @@ final class ValueStream<T> extends LazyStream<T, T, ReadStream<T>> {
     }
     isDecoding = true;
     mirror.pause();
-    var _ =
-        CompletableFuture.supplyAsync(() -> decode(stored), firstDecoder)
-            .whenComplete((report, failure) -> scheduler.later(() -> resume(report, failure)));
+    Decoding.run(scheduler, firstDecoder, () -> decode(stored), this::resume);
   }
 
   private void resume(Runnable report, Throwable failure) {

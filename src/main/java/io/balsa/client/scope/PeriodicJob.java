@@ -31,7 +31,7 @@ public final class PeriodicJob extends NamedJob implements Job {
   private final JobRunner triggered; // Serves all calls of runIfDue.
 
   PeriodicJob(Scopes scopes, JobRunner.Parts parts, ControlWatches controls, JobOptions options) {
-    super(parts.clientContext(), parts.keys());
+    super(parts.clientContext(), parts.keys(), () -> true);
     this.scopes = scopes;
     this.parts = parts;
     this.controls = controls;

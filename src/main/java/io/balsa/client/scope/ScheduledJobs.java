@@ -59,6 +59,10 @@ public final class ScheduledJobs {
     scheduler.run(() -> runs.setLimit(limit));
   }
 
+  public boolean has(String name) {
+    return byName.containsKey(name);
+  }
+
   /**
    * Warns if different owners use a name, except for the instances of a verticle, which do the same
    * work.

@@ -20,7 +20,7 @@ import org.springframework.test.annotation.DirtiesContext.ClassMode;
 
 @Tag("extended")
 @DirtiesContext(classMode = ClassMode.AFTER_EACH_TEST_METHOD)
-@SpringBootTest(properties = "balsa.autoconfigure=member")
+@SpringBootTest(properties = "balsa.autoconfigure=temporary")
 class ReportsTest {
   @TestConfiguration
   static class OnTestStore {
