@@ -866,7 +866,8 @@ class LayeringTest {
         .allMatch(
             name ->
                 name.matches("java\\..*|io\\.balsa\\.(jdk|machine)\\..*")
-                    || name.matches("io\\.balsa\\.client\\.(\\w+Exception|ValueChange|ValueEntry)"));
+                    || name.matches(
+                        "io\\.balsa\\.client\\.(\\w+Exception|ValueChange|ValueEntry)"));
   }
 
   /** Its API differs between the versions that applications choose. */
