@@ -9,6 +9,7 @@ import io.balsa.cluster.artifacts.MavenRepository;
 import io.balsa.deploy.Dockerfile;
 import io.balsa.kit.Ports;
 import io.balsa.manual.Page;
+import io.vertx.core.json.JsonObject;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -70,14 +71,13 @@ class AotRecipesTest {
     Servers.copyAll(SAMPLES.resolve("vertx-5"), project);
     build();
     Files.copy(project.resolve("target/shop.jar"), image.resolve("app.jar"));
-    String config =
-        """
-        {"port": 0, "billingPort": 0, "balsa": {"listenClientUrls": "%s", "listenPeerUrls": "none"}}\
-        """;
+    JsonObject member =
+        JsonObject.of("listenClientUrls", Ports.freeUrl(), "listenPeerUrls", "none");
+    JsonObject config = JsonObject.of("port", 0, "billingPort", 0, "balsa", member);
 
     follow(0);
 
-    start(0, "-conf", config.formatted(Ports.freeUrl()))
+    start(0, "-conf", config.encode())
         .awaitOutput(output -> output.contains("Succeeded in deploying"));
     assertUsedTheCache();
   }
@@ -127,7 +127,7 @@ class AotRecipesTest {
 
   private void writeJar(String mainClass, String classPath) throws IOException {
     List<String> names = new ArrayList<>();
-    for (String entry : classPath.split(File.pathSeparator)) {
+    for (String entry : classPath.split(File.pathSeparator, -1)) {
       Path jar = Path.of(entry);
       names.add(Files.copy(jar, image.resolve(jar.getFileName())).getFileName().toString());
     }
