@@ -63,7 +63,7 @@ class AotRecipesTest {
     follow(0);
 
     SampleApplications.assertPasses(start(0));
-    assertUsedTheCache();
+    assertUsedTheCache(0);
   }
 
   @Test
@@ -79,7 +79,7 @@ class AotRecipesTest {
 
     start(0, "-conf", config.encode())
         .awaitOutput(output -> output.contains("Succeeded in deploying"));
-    assertUsedTheCache();
+    assertUsedTheCache(0);
   }
 
   @Test
@@ -107,7 +107,7 @@ class AotRecipesTest {
     assertThat(follow(1)).contains("the bean has ports: []").doesNotContain("own work");
 
     SampleApplications.assertPasses(start(1));
-    assertUsedTheCache();
+    assertUsedTheCache(1);
   }
 
   private void copy(String sample) throws IOException {
@@ -159,7 +159,7 @@ class AotRecipesTest {
   private Program start(int recipe, String... arguments) throws IOException {
     List<String> command = new ArrayList<>(recipe(recipe).entryPoint());
     command.addAll(List.of(arguments));
-    return run("-Xlog:class+load,aot+codecache*=debug,jit+compilation=debug:file=jvm.log", command);
+    return run("-Xlog:class+load,aot+codecache*=debug:file=jvm.log", command);
   }
 
   private Program run(String javaOptions, List<String> command) throws IOException {
@@ -172,15 +172,23 @@ class AotRecipesTest {
     return servers.closeLater(MavenProject.start(image, words));
   }
 
-  private void assertUsedTheCache() throws IOException {
+  private void assertUsedTheCache(int recipe) throws IOException {
     List<String> log = Files.readAllLines(image.resolve("jvm.log"));
     assertThat(log)
-        .as("a class of the cache")
-        .anyMatch(line -> line.endsWith("engine.consensus.RaftLoop source: shared objects file"))
-        // A member without peers never calls this method, so only the profiles can have named it.
-        .as("a method that was compiled because of the training")
-        .anyMatch(line -> line.contains("engine.consensus.RaftLoop::fromPeer "))
-        .as("machine code for the processor of the build")
-        .noneMatch(line -> line.matches(".*Loaded \\d+ AOT code entries.*"));
+        .filteredOn(line -> line.contains("engine.consensus.RaftLoop source"))
+        .singleElement()
+        .asString()
+        .endsWith("shared objects file");
+    assertThat(log)
+        .filteredOn(line -> line.contains("codecache"))
+        .as("the cache has no machine code for the processor of the build")
+        .anyMatch(line -> line.endsWith("AOT Code Cache is empty"));
+
+    String list =
+        "-XX:+UnlockDiagnosticVMOptions -XX:+AOTPrintTrainingInfo -XX:+PrintSharedArchiveAndExit";
+    String contents = run(list, recipe(recipe).entryPoint()).output(0);
+    assertThat(contents.contains("consensus/RaftLoop[A].fromPeer("))
+        .as("whether the cache has a profile of the code that handles a peer's messages")
+        .isTrue();
   }
 }
