@@ -18,7 +18,7 @@ class StoppingLeaderTest {
     cluster.founders(3);
     cluster.ticks(3 * ELECTION_TICKS);
     EngineMember leader = cluster.leader();
-    cluster.loses = isLost::test;
+    cluster.loses = isLost;
     stop(leader);
     return leader;
   }
