@@ -103,6 +103,7 @@ class LayeringTest {
                   "client.link",
                   "client.link.local",
                   "client.spi",
+                  "engine.ReplicaOptions",
                   "engine.request",
                   "protocol")),
           entry(

@@ -195,4 +195,12 @@ public final class ReplicaOptions {
     apiMemoryUsage = ofApis;
     return this;
   }
+
+  /**
+   * Returns the longest time that a new leader leaves for the renewal of a lease. The shortest TTL
+   * outlasts an election, but clients must also find the new leader.
+   */
+  public static long leaseGraceSeconds(long leaseTtlSecondsMin) {
+    return 5 * leaseTtlSecondsMin;
+  }
 }

@@ -6,6 +6,7 @@ import io.balsa.client.link.LeaseStatus;
 import io.balsa.client.link.Link;
 import io.balsa.client.link.LinkCall;
 import io.balsa.client.link.LinkCalls;
+import io.balsa.engine.ReplicaOptions;
 import io.vertx.core.Future;
 import io.vertx.core.json.JsonObject;
 import java.util.LinkedHashMap;
@@ -21,7 +22,6 @@ import java.util.concurrent.TimeUnit;
  */
 final class StoreLeases {
   private static final long MEMBER_TTL_SECONDS = TimeUnit.DAYS.toSeconds(365);
-  private static final int GRACE_IN_SHORTEST_LEASES = 5; // As on a member.
 
   private final class Lease {
     private final String id;
@@ -152,7 +152,7 @@ final class StoreLeases {
    */
   void grantGrace() {
     for (Lease lease : leases.values()) {
-      long seconds = Math.min(lease.ttlSeconds, GRACE_IN_SHORTEST_LEASES * ttlSecondsMin);
+      long seconds = Math.min(lease.ttlSeconds, ReplicaOptions.leaseGraceSeconds(ttlSecondsMin));
       if (lease.holder == null && lease.info().remainingSeconds() < seconds) {
         lease.expireAfter(seconds);
       }

@@ -106,15 +106,23 @@ public final class JobKeys {
     return read(Deadline.NEVER);
   }
 
-  /** Applies an operator's command. */
-  public Future<Void> apply(JobAction action) {
-    return apply(action, channel.writeDeadline(), JobAction.RETRIES_MAX)
+  /**
+   * Applies an operator's command. It refuses a run of a job that has no keys and that this client
+   * does not schedule, because a run of a misspelt name would never happen.
+   */
+  Future<Void> apply(JobAction action, boolean isKnownHere) {
+    boolean mustExist = action instanceof JobAction.RunNow && !isKnownHere;
+    return apply(action, mustExist, channel.writeDeadline(), JobAction.RETRIES_MAX)
         .recover(this::explainDenial);
   }
 
-  private Future<Void> apply(JobAction action, Deadline deadline, int retries) {
+  private Future<Void> apply(JobAction action, boolean mustExist, Deadline deadline, int retries) {
     return read(deadline)
-        .compose(state -> tryApply(action, state, deadline))
+        .compose(
+            state ->
+                mustExist && !state.exists()
+                    ? Future.failedFuture(ClientErrors.noJob(name))
+                    : tryApply(action, state, deadline))
         .compose(
             isWritten -> {
               if (isWritten) {
@@ -122,7 +130,7 @@ public final class JobKeys {
               }
               return retries == 0
                   ? Future.failedFuture(JobAction.contended())
-                  : apply(action, deadline, retries - 1);
+                  : apply(action, mustExist, deadline, retries - 1);
             });
   }
 

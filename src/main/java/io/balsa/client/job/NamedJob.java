@@ -3,7 +3,6 @@ package io.balsa.client.job;
 import io.balsa.client.JobHandle;
 import io.balsa.client.JobInfo;
 import io.balsa.client.core.ClientContext;
-import io.balsa.client.core.ClientErrors;
 import io.vertx.core.Future;
 import java.util.function.BooleanSupplier;
 
@@ -47,17 +46,17 @@ public class NamedJob implements JobHandle {
 
   @Override
   public Future<Void> runNow() {
-    return run(new JobAction.RunNow(false, null));
+    return apply(new JobAction.RunNow(false, null));
   }
 
   @Override
   public Future<Void> runAgain() {
-    return run(new JobAction.RunNow(true, null));
+    return apply(new JobAction.RunNow(true, null));
   }
 
   @Override
   public Future<Void> runAgain(long lastDoneMillis) {
-    return run(new JobAction.RunNow(true, lastDoneMillis));
+    return apply(new JobAction.RunNow(true, lastDoneMillis));
   }
 
   @Override
@@ -70,22 +69,8 @@ public class NamedJob implements JobHandle {
     return apply(new JobAction.Resume());
   }
 
-  /** A run of a misspelt name would be reported as accepted, and would never happen. */
-  private Future<Void> run(JobAction action) {
-    return clientContext.call(
-        () ->
-            isKnownHere.getAsBoolean()
-                ? keys.apply(action)
-                : keys.read()
-                    .compose(
-                        state ->
-                            state.exists()
-                                ? keys.apply(action)
-                                : Future.failedFuture(ClientErrors.noJob(keys.name()))));
-  }
-
   /** Applies an operator's command. */
   public Future<Void> apply(JobAction action) {
-    return clientContext.call(() -> keys.apply(action));
+    return clientContext.call(() -> keys.apply(action, isKnownHere.getAsBoolean()));
   }
 }

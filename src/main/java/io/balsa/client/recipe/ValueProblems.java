@@ -12,8 +12,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Logs and counts the typed values that one observer cannot read, and logs those that may have a
- * mistake. This class is confined to the observer's scheduler.
+ * Reports the problems that one observer of typed values finds. A value that it cannot read is
+ * logged and counted, and a value that may have a mistake is logged. This class is confined to the
+ * observer's scheduler.
  */
 final class ValueProblems {
   // Applications may have configured the logger by this name.

@@ -1,6 +1,7 @@
 package io.balsa.engine.replica.store;
 
 import io.balsa.engine.RaftView;
+import io.balsa.engine.ReplicaOptions;
 import io.balsa.engine.replica.state.PastValue;
 import io.balsa.engine.replica.state.ReplicaPart;
 import io.balsa.engine.replica.state.ReplicaState;
@@ -21,8 +22,6 @@ public final class LeaderDuties implements ReplicaPart {
   private static final long NANOS_PER_MILLI = 1_000_000;
   private static final long RETRY_NANOS = 1_000 * NANOS_PER_MILLI;
   private static final int LEASES_PER_TICK_MAX = 1_000;
-  // In shortest leases, each longer than an election: clients must also find the new leader.
-  private static final int GRACE_IN_SHORTEST_LEASES = 5;
   // As in etcd, whose users rely on this time to finish a paged read of a busy store.
   private static final long REVISION_MODE_NANOS = 5 * 60_000 * NANOS_PER_MILLI;
   // How much of the allowed history one compaction gives back.
@@ -66,10 +65,8 @@ public final class LeaderDuties implements ReplicaPart {
             new LeaseClock.Periods(
                 RETRY_NANOS,
                 state.options().leaseCheckpointMillis * NANOS_PER_MILLI,
-                state.options().leaseTtlSecondsMin
-                    * GRACE_IN_SHORTEST_LEASES
-                    * 1_000
-                    * NANOS_PER_MILLI));
+                TimeUnit.SECONDS.toNanos(
+                    ReplicaOptions.leaseGraceSeconds(state.options().leaseTtlSecondsMin))));
     emptyLeases = new EmptyLeases(RETRY_NANOS, LEASES_PER_TICK_MAX);
     state.store().leases().forEach(lease -> renewed(lease, state.nowNanos()));
     recent = new PastValue(RECENT_NANOS);
