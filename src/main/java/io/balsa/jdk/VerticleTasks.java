@@ -8,8 +8,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.CompletableFuture;
-import java.util.function.Supplier;
 
 /**
  * Keeps the tasks of a virtual-thread verticle from deadlocking on locks and permits.
@@ -18,63 +16,52 @@ import java.util.function.Supplier;
  * wait for a lock would keep a task that awaits under a lock from ever releasing it. That holds for
  * different locks too, because another instance may be in the opposite situation. The wait is
  * therefore refused. It does not yield, because other tasks would then change the verticle's state
- * in the middle of a call that does not look like an {@code await}. This class is thread-safe.
+ * in the middle of a call that does not look like an {@code await}.
+ *
+ * <p>Only the locks of blocking calls count. An asynchronous request outlives its task, and may not
+ * need the verticle at all. This class is thread-safe.
  */
 final class VerticleTasks {
-  // The open requests, by the executor of their verticle. Guarded by itself.
-  private static final Map<Object, Set<Request>> REQUESTS = new HashMap<>();
+  // The open holds, by the executor of their verticle. Guarded by itself.
+  private static final Map<Object, Set<TaskHold>> HOLDS = new HashMap<>();
 
   private VerticleTasks() {}
 
-  /**
-   * Notes that the current task, if it is a verticle's, has requested a lock.
-   *
-   * @param granted returns the acquisition, or null before the grant
-   */
-  static void noteRequest(CompletableFuture<?> outcome, Supplier<Acquisition> granted) {
+  /** Notes that the current task, if it is a verticle's, has taken a lock with a blocking call. */
+  static void noteHold(Acquisition held) {
     Object verticle = currentVerticle();
     if (verticle == null) {
       return;
     }
-    Request request = new Request(outcome, granted);
-    synchronized (REQUESTS) {
-      REQUESTS.computeIfAbsent(verticle, _ -> new HashSet<>()).add(request);
+    TaskHold hold = new TaskHold(Thread.currentThread(), held);
+    synchronized (HOLDS) {
+      HOLDS.computeIfAbsent(verticle, _ -> new HashSet<>()).add(hold);
     }
-    var _ =
-        outcome.whenComplete(
-            (_, _) -> {
-              request.outcome = null; // A hold that the application drops must be unreachable.
-              Acquisition held = granted.get();
-              if (held == null) {
-                forget(verticle, request);
-              } else {
-                held.ended().onComplete((_, _) -> forget(verticle, request));
-              }
-            });
+    held.ended().onComplete((_, _) -> forget(verticle, hold));
   }
 
-  private static void forget(Object verticle, Request request) {
-    synchronized (REQUESTS) {
-      Set<Request> open = REQUESTS.get(verticle);
-      open.remove(request);
+  private static void forget(Object verticle, TaskHold hold) {
+    synchronized (HOLDS) {
+      Set<TaskHold> open = HOLDS.get(verticle);
+      open.remove(hold);
       if (open.isEmpty()) {
-        REQUESTS.remove(verticle);
+        HOLDS.remove(verticle);
       }
     }
   }
 
-  /** Throws if another task of the current verticle awaits while it holds or wants a lock. */
+  /** Throws if another task of the current verticle awaits while it holds a lock. */
   static void refuseToWait() {
     Object verticle = currentVerticle();
     if (verticle == null) {
       return;
     }
-    synchronized (REQUESTS) {
-      if (REQUESTS.getOrDefault(verticle, Set.of()).stream().anyMatch(Request::isOfAwaitingTask)) {
+    synchronized (HOLDS) {
+      if (HOLDS.getOrDefault(verticle, Set.of()).stream().anyMatch(TaskHold::isOfAwaitingTask)) {
         throw new IllegalStateException(
             "a blocking wait for a lock could deadlock this virtual-thread verticle, because another"
-                + " of its tasks awaits under a lock: use withLock of the Vert.x API, or await"
-                + " Future.fromCompletionStage(lock.lockAsync())");
+                + " of its tasks awaits under a lock: take all of the verticle's locks with withLock"
+                + " of the Vert.x API");
       }
     }
   }
@@ -86,27 +73,10 @@ final class VerticleTasks {
         : null;
   }
 
-  private static final class Request {
-    private final Thread task = Thread.currentThread();
-    private final Supplier<Acquisition> granted;
-    private volatile CompletableFuture<?> outcome; // Null once it is complete.
-
-    Request(CompletableFuture<?> outcome, Supplier<Acquisition> granted) {
-      this.outcome = outcome;
-      this.granted = granted;
-    }
-
+  private record TaskHold(Thread task, Acquisition held) {
     /** While the verticle runs the current thread, its other live threads are in an await. */
     boolean isOfAwaitingTask() {
-      if (task.equals(Thread.currentThread()) || !task.isAlive()) {
-        return false;
-      }
-      CompletableFuture<?> pending = outcome;
-      if (pending != null && !pending.isDone()) {
-        return true;
-      }
-      Acquisition held = granted.get();
-      return held != null && held.state().reliesOnLease();
+      return !task.equals(Thread.currentThread()) && task.isAlive() && held.state().reliesOnLease();
     }
   }
 

@@ -5,9 +5,10 @@ import io.balsa.shedlock.BalsaLockProvider;
 import io.balsa.threads.OwnThreads;
 import java.time.Duration;
 import java.time.temporal.ChronoUnit;
+import java.util.Collections;
 import java.util.List;
 import java.util.Set;
-import java.util.concurrent.CopyOnWriteArraySet;
+import java.util.WeakHashMap;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.beans.factory.config.DestructionAwareBeanPostProcessor;
 import org.springframework.context.SmartLifecycle;
@@ -24,7 +25,9 @@ final class ShedLockShutdown implements DestructionAwareBeanPostProcessor, Smart
   private static final Duration LIMIT = Duration.ofSeconds(5);
 
   private final ConfigurableListableBeanFactory beans;
-  private final Set<BalsaStore> stores = new CopyOnWriteArraySet<>();
+  // Weak, because Spring never destroys a prototype bean.
+  private final Set<BalsaStore> stores =
+      Collections.synchronizedSet(Collections.newSetFromMap(new WeakHashMap<>()));
   private volatile boolean isRunning;
   private volatile Thread waiter; // Null before the first wait in the phase.
 
@@ -44,6 +47,14 @@ final class ShedLockShutdown implements DestructionAwareBeanPostProcessor, Smart
   @Override
   public int getPhase() {
     return SimpleAsyncTaskScheduler.DEFAULT_PHASE;
+  }
+
+  /**
+   * A cached test context that is paused keeps its stores open, so there is nothing to wait for.
+   */
+  @Override
+  public boolean isPauseable() {
+    return false;
   }
 
   @Override

@@ -144,6 +144,26 @@ class FirstDeliveryTest {
     assertThat(done(Stores.run(() -> Settings.SEEN).result())).containsExactly(new Settings(7));
   }
 
+  /** Its value changes while the class is being initialized. */
+  record ChangingSettings(int batchSize) {
+    static final BlockingQueue<ChangingSettings> SEEN = new LinkedBlockingQueue<>();
+    static final Subscription OBSERVER =
+        balsa.value(KEY, ChangingSettings.class, new ChangingSettings(100)).observe(SEEN::add);
+
+    static {
+      for (int size = 8; size <= 20; size++) {
+        store(size); // Fails if the event loop waits for this class.
+      }
+    }
+  }
+
+  @Test
+  void aChangeDuringAStaticInitializerBlocksNoEventLoop() {
+    try (Subscription _ = done(Stores.run(() -> ChangingSettings.OBSERVER).result())) {
+      until(() -> ChangingSettings.SEEN.contains(new ChangingSettings(20)));
+    }
+  }
+
   /** Its constructor needs the class that is being initialized. */
   record PoolSettings(int batchSize) {
     static final List<String> NAMES = new CopyOnWriteArrayList<>();

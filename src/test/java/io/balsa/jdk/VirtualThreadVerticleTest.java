@@ -65,14 +65,22 @@ class VirtualThreadVerticleTest {
   }
 
   @Test
-  void aWaitIsRefusedWhileAnotherTaskAwaitsItsGrant() {
+  void asynchronousWorkUnderALockRefusesNoWaitOfTheVerticle() {
     Context verticle = deploy();
-    CompletableFuture<Void> first;
-    try (var _ = Stores.done(balsa.lock("wanted").lockAsync())) {
-      first = in(verticle, () -> awaitLock("wanted").close());
+    CompletableFuture<Void> work = new CompletableFuture<>();
+    CompletableFuture<Void> first =
+        in(
+            verticle,
+            () -> {
+              var _ = balsa.lock("report").callAsync(_ -> work);
+              awaitEnd();
+            });
+    await(isHeld.future());
 
-      assertRefused(in(verticle, () -> balsa.lock("wanted").run(_ -> {})));
-    }
+    Stores.done(in(verticle, () -> balsa.lock("other").run(_ -> {})));
+
+    work.complete(null);
+    mayEnd.complete();
     Stores.done(first);
   }
 

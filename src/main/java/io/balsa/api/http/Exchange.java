@@ -478,6 +478,10 @@ final class Exchange extends InboundCall implements LongAnswer.Call {
       return;
     }
     long bytesMax = 4L * loop.options().request().maxBytes();
+    if (request.version() != HttpVersion.HTTP_2 && mayExceed(bytesMax)) {
+      // A client's pool must not reuse a connection that stopReading will abort.
+      response.putHeader(HttpHeaders.CONNECTION, HttpHeaders.CLOSE);
+    }
     long[] discarded = {0};
     request.handler(
         chunk -> {
@@ -487,6 +491,13 @@ final class Exchange extends InboundCall implements LongAnswer.Call {
           }
         });
     request.endHandler(null);
+  }
+
+  private boolean mayExceed(long bodyBytes) {
+    String declared = request.getHeader(HttpHeaders.CONTENT_LENGTH);
+    return declared == null
+        ? request.headers().contains(HttpHeaders.TRANSFER_ENCODING)
+        : !declared.matches("\\d{1,18}") || Long.parseLong(declared) > bodyBytes;
   }
 
   private void stopReading() {

@@ -22,15 +22,15 @@ final class ValueStream<T> extends LazyStream<T, T, ReadStream<T>> {
   private final ValueFormat<T> format;
   private final MirrorStream mirror;
   private final ValueProblems problems;
-  private final Executor firstDecoder; // Null if the scheduler decodes every state.
+  private final Executor decoder; // Null if the scheduler decodes every state.
   // These fields are confined to the scheduler.
   private boolean hasValue;
-  private boolean isDecoding; // The mirror is paused while the first decoder has a state.
+  private boolean isDecoding; // The mirror is paused while the decoder has a state.
 
-  ValueStream(Watches watches, ValueFormat<T> format, Executor firstDecoder) {
+  ValueStream(Watches watches, ValueFormat<T> format, Executor decoder) {
     super(watches.channel().context().schedulerOfCaller());
     this.format = format;
-    this.firstDecoder = firstDecoder;
+    this.decoder = decoder;
     this.mirror = watches.pollingMirror(WatchOptions.ofKey(format.key()), () -> hasValue);
     this.problems = new ValueProblems(watches.badValues(), scheduler, format.key());
   }
@@ -69,13 +69,13 @@ final class ValueStream<T> extends LazyStream<T, T, ReadStream<T>> {
   }
 
   private void report(KeyValue stored) {
-    if (hasValue || firstDecoder == null) {
+    if (decoder == null) {
       decode(stored).run();
       return;
     }
     isDecoding = true;
     mirror.pause();
-    Decoding.run(scheduler, firstDecoder, () -> decode(stored), this::resume);
+    Decoding.run(scheduler, decoder, () -> decode(stored), this::resume);
   }
 
   private void resume(Runnable report, Throwable failure) {

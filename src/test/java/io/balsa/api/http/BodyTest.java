@@ -58,6 +58,24 @@ class BodyTest {
   }
 
   @Test
+  void announcesTheCloseOnlyIfARefusedBodyMayBeTooLongToReadToItsEnd() {
+    assertThat(refusalOf("Content-Length: " + 4 * LIMIT).header("connection")).isNull();
+    assertThat(refusalOf("Content-Length: " + (4 * LIMIT + 1)).header("connection"))
+        .isEqualTo("close");
+    assertThat(refusalOf("Transfer-Encoding: chunked").header("connection")).isEqualTo("close");
+    assertThat(refusalOf("Accept: */*").header("connection")).isNull();
+  }
+
+  private RawHttp.Answer refusalOf(String header) {
+    try (RawHttp other = new RawHttp(server.port)) {
+      other.write("PUT", "/v1/kv/a?unknown=1", null, header);
+      RawHttp.Answer answer = other.read(false);
+      assertProblem(answer, 400, null);
+      return answer;
+    }
+  }
+
+  @Test
   void refusesAnAbsurdDeclaredLength() {
     client.write("PUT /v1/kv/a HTTP/1.1\r\nHost: x\r\nContent-Length: 9223372036854775807\r\n\r\n");
 

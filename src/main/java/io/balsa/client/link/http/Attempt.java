@@ -281,7 +281,8 @@ abstract class Attempt<T> implements HttpAttempt<T> {
 
   final void fail(Fault fault) {
     if (settle()) {
-      if (request != null && !whole) {
+      // Vert.x has closed the stream of a failed response. A reset would free its slot twice.
+      if (request != null && !whole && !request.response().failed()) {
         request.reset(CANCEL);
       }
       outcome.fail(new FaultException(fault));
