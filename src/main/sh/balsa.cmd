@@ -41,6 +41,7 @@ if not "%is_quoted%%character%"=="0 " goto next_character
 set "bare=%word:`=%"
 set "is_kept="
 if "%bare:~1,1%"=="@" set is_kept=1
+if "%bare:~1,18%"=="-XX:VMOptionsFile=" set is_kept=1
 if "%bare:~1,2%"=="-D" if not "%bare:~1,21%"=="-Dcom.sun.management." set is_kept=1
 if "%bare:~1,4%"=="-Xmx" set is_kept=1
 if "%bare:~1,16%"=="-XX:MaxHeapSize=" set is_kept=1

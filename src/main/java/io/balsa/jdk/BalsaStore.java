@@ -456,8 +456,7 @@ public class BalsaStore implements AutoCloseable {
 
   /**
    * Like {@link #mirror(String)}, with a listener that receives each event after it is applied to
-   * the copy. It receives the initial items as puts, on the calling thread and before this method
-   * returns.
+   * the copy. It receives the initial items as puts, before this method returns.
    */
   public Mirror mirror(String prefix, Consumer<Event> listener) {
     return Mirror.openBlocking(loop, client, prefix, listener);

@@ -93,10 +93,6 @@ final class Delivery<T> {
   private void runSteps() {
     for (Runnable step = nextStep(); step != null; step = nextStep()) {
       step.run();
-      if (executor instanceof CallerThread caller && caller.isCurrent()) {
-        caller.execute(this::runSteps); // The caller must be able to return between two steps.
-        return;
-      }
     }
   }
 

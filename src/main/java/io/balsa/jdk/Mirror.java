@@ -53,16 +53,16 @@ public class Mirror extends Subscription {
     this.items = new TreeMap<>(Arrays::compareUnsigned);
   }
 
-  /** Returns a call that loads the mirror on Balsa's threads. */
+  /** Returns a call that loads the mirror. */
   static Call<Mirror> open(
       Loop loop, InternalClient client, String prefix, Consumer<Event> listener) {
     return open(loop, client, prefix, listener, loop.threads()::deliver);
   }
 
-  /** Loads the mirror on the current thread. */
+  /** Loads the mirror, and waits for that. */
   static Mirror openBlocking(
       Loop loop, InternalClient client, String prefix, Consumer<Event> listener) {
-    return CallerThread.subscribe(loop, caller -> open(loop, client, prefix, listener, caller));
+    return FirstDelivery.await(loop, first -> open(loop, client, prefix, listener, first));
   }
 
   private static Call<Mirror> open(

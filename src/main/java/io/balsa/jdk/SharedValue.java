@@ -88,8 +88,7 @@ public class SharedValue<T> {
 
   /**
    * Delivers the current value before this method returns, and then the latest value after each
-   * change. A bad value is logged and skipped, so the listener keeps the last good value. The first
-   * delivery runs on the calling thread, and so inside its locks and its transaction.
+   * change. A bad value is logged and skipped, so the listener keeps the last good value.
    *
    * <p>If the current value is bad, this method waits until it is corrected. On a member, it also
    * waits for the first quorum. {@link Subscription} says how to limit these waits.
@@ -103,10 +102,10 @@ public class SharedValue<T> {
       Delivery.callListener(listener, value.defaults());
       return new Subscription(loop);
     }
-    return CallerThread.subscribe(loop, caller -> subscribe(listener, caller));
+    return FirstDelivery.await(loop, first -> subscribe(listener, first));
   }
 
-  /** Asynchronous variant of {@link #observe}, which delivers only on Balsa's threads. */
+  /** Asynchronous variant of {@link #observe}. */
   public CompletionStage<Subscription> observeAsync(Consumer<T> listener) {
     Objects.requireNonNull(listener, "listener");
     return loop.isIdle()

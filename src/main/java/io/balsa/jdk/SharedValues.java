@@ -106,9 +106,8 @@ public class SharedValues<T> {
   }
 
   /**
-   * Delivers all entries before this method returns, and then each change, over one watch. The
-   * first entries are delivered on the calling thread, and so inside its locks and its transaction.
-   * On a member, this method waits for the {@linkplain Subscription first quorum}.
+   * Delivers all entries before this method returns, and then each change, over one watch. On a
+   * member, this method waits for the {@linkplain Subscription first quorum}.
    *
    * <p>A bad entry is delivered like any other, and also logged and counted as a bad {@link
    * SharedValue} is. After a compaction or a restore, the listener gets the entries that have been
@@ -118,10 +117,10 @@ public class SharedValues<T> {
    *     not read the prefix; after the first load, the subscription outlasts such a refusal
    */
   public Subscription observe(Consumer<ValueChange<T>> listener) {
-    return CallerThread.subscribe(loop, caller -> subscribe(listener, caller));
+    return FirstDelivery.await(loop, first -> subscribe(listener, first));
   }
 
-  /** Asynchronous variant of {@link #observe}, which delivers only on Balsa's threads. */
+  /** Asynchronous variant of {@link #observe}. */
   public CompletionStage<Subscription> observeAsync(Consumer<ValueChange<T>> listener) {
     return subscribe(listener, loop.threads()::deliver).stage();
   }

@@ -11,8 +11,10 @@ import java.util.function.Supplier;
  * event is delivered.
  *
  * <p>The blocking {@link SharedValue#observe}, {@link SharedValues#observe} and {@link
- * BalsaStore#mirror} wait for their first deliveries, and run them on the calling thread. All other
- * deliveries run on Balsa's threads.
+ * BalsaStore#mirror} wait for their first deliveries, which run on Balsa's threads like all others.
+ * The listener must therefore not wait for its caller, as it would in a static initializer or
+ * behind the caller's monitor. If it stands still for 30 s, the call throws {@link
+ * IllegalStateException}.
  *
  * <p>Opening a watch, a mirror or a typed value's observer normally fails without a quorum. On a
  * {@link BalsaMember} that is not temporary, it instead waits until the member has had a quorum

@@ -4,6 +4,7 @@ import io.balsa.client.BalsaException;
 import io.balsa.client.ErrorKinds;
 import io.balsa.client.scope.Acquisition;
 import io.balsa.client.scope.HoldState;
+import io.balsa.transaction.SpringTransaction;
 import io.balsa.watchdog.Watchdog;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -128,4 +129,9 @@ class Tenure implements Loop.Timed {
 
   /** Lets the current thread's Spring transaction keep the lock, if it is exclusive. */
   void joinTransaction() {}
+
+  /**
+   * Works like {@link #joinTransaction} for the transaction of another thread, if it is still open.
+   */
+  void join(SpringTransaction transaction, Thread thread) {}
 }

@@ -8,62 +8,75 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
 
 /**
- * Keeps the tasks of a virtual-thread verticle from deadlocking on locks and permits.
+ * Knows which virtual-thread verticles hold or want locks and permits.
  *
  * <p>Such a verticle runs one task at a time, and switches only at an {@code await}. A blocking
- * wait for a lock would keep a task that awaits under a lock from ever releasing it. That holds for
- * different locks too, because another instance may be in the opposite situation. The wait is
- * therefore refused. It does not yield, because other tasks would then change the verticle's state
- * in the middle of a call that does not look like an {@code await}.
- *
- * <p>Only the locks of blocking calls count. An asynchronous request outlives its task, and may not
- * need the verticle at all. This class is thread-safe.
+ * wait for a lock therefore keeps its other tasks from releasing theirs. That is a deadlock if the
+ * wait is for one of those locks, or for an instance that is in the opposite situation. Most such
+ * waits are harmless, so they are not refused, but get a limit. They do not yield, because other
+ * tasks would then change the verticle's state in the middle of a call that does not look like an
+ * {@code await}. This class is thread-safe.
  */
 final class VerticleTasks {
-  // The open holds, by the executor of their verticle. Guarded by itself.
-  private static final Map<Object, Set<TaskHold>> HOLDS = new HashMap<>();
+  // The open requests, by the executor of their verticle. Guarded by itself.
+  private static final Map<Object, Set<Request>> REQUESTS = new HashMap<>();
 
   private VerticleTasks() {}
 
-  /** Notes that the current task, if it is a verticle's, has taken a lock with a blocking call. */
-  static void noteHold(Acquisition held) {
+  /**
+   * Notes that the current task, if it is a verticle's, has requested a lock.
+   *
+   * @param granted returns the acquisition, or null before the grant
+   */
+  static void noteRequest(CompletableFuture<?> outcome, Supplier<Acquisition> granted) {
     Object verticle = currentVerticle();
     if (verticle == null) {
       return;
     }
-    TaskHold hold = new TaskHold(Thread.currentThread(), held);
-    synchronized (HOLDS) {
-      HOLDS.computeIfAbsent(verticle, _ -> new HashSet<>()).add(hold);
+    Request request = new Request();
+    synchronized (REQUESTS) {
+      REQUESTS.computeIfAbsent(verticle, _ -> new HashSet<>()).add(request);
     }
-    held.ended().onComplete((_, _) -> forget(verticle, hold));
+    var _ =
+        outcome.whenComplete(
+            (_, _) -> {
+              Acquisition held = granted.get();
+              if (held == null) {
+                forget(verticle, request);
+              } else {
+                held.ended().onComplete((_, _) -> forget(verticle, request));
+              }
+            });
   }
 
-  private static void forget(Object verticle, TaskHold hold) {
-    synchronized (HOLDS) {
-      Set<TaskHold> open = HOLDS.get(verticle);
-      open.remove(hold);
+  private static void forget(Object verticle, Request request) {
+    synchronized (REQUESTS) {
+      Set<Request> open = REQUESTS.get(verticle);
+      open.remove(request);
       if (open.isEmpty()) {
-        HOLDS.remove(verticle);
+        REQUESTS.remove(verticle);
       }
     }
   }
 
-  /** Throws if another task of the current verticle awaits while it holds a lock. */
-  static void refuseToWait() {
+  /**
+   * Returns a test, for any thread, of whether the current task's verticle has an open request from
+   * another thread. Outside a verticle, the test is always false.
+   */
+  static BooleanSupplier othersNeedVerticle() {
     Object verticle = currentVerticle();
-    if (verticle == null) {
-      return;
-    }
-    synchronized (HOLDS) {
-      if (HOLDS.getOrDefault(verticle, Set.of()).stream().anyMatch(TaskHold::isOfAwaitingTask)) {
-        throw new IllegalStateException(
-            "a blocking wait for a lock could deadlock this virtual-thread verticle, because another"
-                + " of its tasks awaits under a lock: take all of the verticle's locks with withLock"
-                + " of the Vert.x API");
+    Thread task = Thread.currentThread();
+    return () -> {
+      synchronized (REQUESTS) {
+        return REQUESTS.getOrDefault(verticle, Set.of()).stream()
+            .anyMatch(request -> !request.task.equals(task));
       }
-    }
+    };
   }
 
   /** Returns the executor of the verticle whose task this thread runs, or null. */
@@ -73,11 +86,9 @@ final class VerticleTasks {
         : null;
   }
 
-  private record TaskHold(Thread task, Acquisition held) {
-    /** While the verticle runs the current thread, its other live threads are in an await. */
-    boolean isOfAwaitingTask() {
-      return !task.equals(Thread.currentThread()) && task.isAlive() && held.state().reliesOnLease();
-    }
+  /** Each request is distinct, also from the other requests of its task. */
+  private static final class Request {
+    private final Thread task = Thread.currentThread();
   }
 
   /** Calls the application's Vert.x, which may be absent, or another copy than Balsa's. */

@@ -16,8 +16,7 @@
  * <p>Their asynchronous variants, whose names end in {@code Async}, return a {@link
  * java.util.concurrent.CompletionStage}. Stages complete and listeners run on Balsa's daemon
  * threads, never on an event loop. Callbacks may block: the client adds threads for them, up to
- * 4,096. These threads inherit no thread-local values. The first deliveries of a blocking {@code
- * observe} or {@code mirror} run on {@linkplain io.balsa.jdk.Subscription the calling thread}.
+ * 4,096. These threads inherit no thread-local values.
  *
  * <p>{@code lost()}, {@code cancelled()} and {@code ended()} may be called in a loop. Each call
  * returns a new stage, which retains no memory until it gets a callback. A callback is kept until

@@ -265,7 +265,7 @@ final class JsonDecoder {
    * Refuses two fields that exclude each other, such as two variants. The current token is a field
    * or the end of their object.
    *
-   * @param surplus the field that the advice removes
+   * @param surplus the field that the advice offers to remove first
    */
   IllegalArgumentException conflict(String kept, String surplus) {
     String reason =
@@ -276,15 +276,24 @@ final class JsonDecoder {
     }
     JsonStreamContext around = parser.getParsingContext();
     around = parser.currentToken() == JsonToken.FIELD_NAME ? around.getParent() : around;
-    String patch = "{" + JsonEncoder.quoted(surplus) + ":null}";
+    String path = "";
+    String end = ":null}";
     for (; around.inObject(); around = around.getParent()) {
-      patch = "{" + JsonEncoder.quoted(around.getCurrentName()) + ":" + patch + "}";
+      path = "{" + JsonEncoder.quoted(around.getCurrentName()) + ":" + path;
+      end += "}";
     }
+    if (!around.inRoot()) {
+      return refusal(reason + ": write the whole list again without one");
+    }
+    // Only the operator knows which of the two has the current data.
     return refusal(
-        around.inRoot()
-            ? Text.format(
-                "%s: to remove %s, apply the merge patch %s", reason, quoted(surplus), patch)
-            : reason + ": write the whole list again without one");
+        Text.format(
+            "%s: to remove %s, apply the merge patch %s; to remove %s instead, apply %s",
+            reason,
+            quoted(surplus),
+            path + "{" + JsonEncoder.quoted(surplus) + end,
+            quoted(kept),
+            path + "{" + JsonEncoder.quoted(kept) + end));
   }
 
   private static String quoted(String text) {

@@ -26,11 +26,13 @@ final class StoreLeases {
   private final class Lease {
     private final String id;
     private final long ttlSeconds;
+    private final boolean isForExpiringKeys;
     private Instance holder; // Null unless a fault of that instance ends the lease.
     private Long endMillis; // Null while the holder renews the lease.
     private Scheduler.Pending expiry = Scheduler.Pending.NONE;
 
-    Lease(String id, long ttlSeconds) {
+    Lease(String id, long ttlSeconds, boolean isForExpiringKeys) {
+      this.isForExpiringKeys = isForExpiringKeys;
       this.id = id;
       this.ttlSeconds = ttlSeconds;
     }
@@ -46,6 +48,12 @@ final class StoreLeases {
     private void revoke() {
       leases.remove(id);
       activity.track("the expiry of lease " + id, () -> member.send(LinkCalls.revokeLease(id)));
+    }
+
+    long overdueSeconds() {
+      return endMillis == null
+          ? 0
+          : Math.max(0, TimeUnit.MILLISECONDS.toSeconds(expiries.clock().millis() - endMillis));
     }
 
     LeaseInfo info() {
@@ -102,7 +110,9 @@ final class StoreLeases {
                 : LinkCalls.grantLease(seconds, emptySeconds))
         .map(
             granted -> {
-              Lease lease = new Lease(granted.info().id(), Math.max(asked, ttlSecondsMin));
+              Lease lease =
+                  new Lease(
+                      granted.info().id(), Math.max(asked, ttlSecondsMin), emptySeconds != null);
               leases.put(lease.id, lease);
               lease.expireAfter(lease.ttlSeconds);
               return inStoreTime(granted);
@@ -152,7 +162,9 @@ final class StoreLeases {
    */
   void grantGrace() {
     for (Lease lease : leases.values()) {
-      long seconds = Math.min(lease.ttlSeconds, ReplicaOptions.leaseGraceSeconds(ttlSecondsMin));
+      long overdue = lease.isForExpiringKeys ? lease.overdueSeconds() : 0;
+      long seconds =
+          Math.min(lease.ttlSeconds - overdue, ReplicaOptions.leaseGraceSeconds(ttlSecondsMin));
       if (lease.holder == null && lease.info().remainingSeconds() < seconds) {
         lease.expireAfter(seconds);
       }

@@ -231,7 +231,8 @@ class LauncherTest {
         -Dtest.order=file\
         """);
     Files.writeString(directory.resolve("second"), "-Dtest.second=2");
-    String options = "JAVA_OPTS='-Dtest.order=first @options @second -Dtest.second=3' ";
+    String options =
+        "JAVA_OPTS='-Dtest.order=first @options -XX:VMOptionsFile=second -Dtest.second=3' ";
 
     realJava("exec 3< second; JDK_JAVA_OPTIONS=-XshowSettings:all " + options);
 

@@ -11,23 +11,23 @@ import io.balsa.kit.Await;
 import io.balsa.kit.LogLines;
 import java.time.Duration;
 import java.util.List;
-import java.util.Set;
 import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.function.Consumer;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** Tests that what a blocking subscription delivers before it returns runs on its caller. */
+/** Tests the deliveries for which a blocking subscription waits. */
 class FirstDeliveryTest {
   private static final String KEY = "tuning/pool";
 
@@ -93,14 +93,10 @@ class FirstDeliveryTest {
 
   @ParameterizedTest
   @EnumSource
-  void onlyTheFirstDeliveryRunsOnTheCaller(Kind kind) throws InterruptedException {
-    try (Subscription _ = kind.open(balsa, this::noteThread)) {
-      assertThat(threads.poll()).isSameAs(Thread.currentThread());
+  void theFirstDeliveryRunsOnBalsasThreadsBeforeTheCallReturns(Kind kind) {
+    kind.open(balsa, this::noteThread).close();
 
-      store(8);
-
-      assertThat(next(threads).getName()).startsWith("balsa-listener-");
-    }
+    assertThat(threads.remove().getName()).startsWith("balsa-listener-");
   }
 
   @ParameterizedTest
@@ -112,7 +108,7 @@ class FirstDeliveryTest {
   }
 
   @Test
-  void aMirrorsWholeFirstLoadRunsOnTheCaller() {
+  void aMirrorsWholeFirstLoadIsDeliveredBeforeTheCallReturns() {
     byte[] value = new byte[100_000];
     IntStream.range(0, 40).forEach(i -> balsa.put("routes/" + i, value));
     AtomicInteger items = new AtomicInteger();
@@ -125,91 +121,58 @@ class FirstDeliveryTest {
               items.addAndGet(event.changes().size());
             })) {
       assertThat(items).hasValue(40);
-      assertThat(threads).hasSizeGreaterThan(1).containsOnly(Thread.currentThread());
+      assertThat(threads).hasSizeGreaterThan(1);
       until(mirror::isCurrent);
     }
   }
 
-  /** Its listener and its constructor both need the class that is being initialized. */
-  record Settings(int batchSize) {
-    static final List<Settings> SEEN = new CopyOnWriteArrayList<>();
-
-    static {
-      balsa.value(KEY, Settings.class, new Settings(100)).observe(each -> SEEN.add(each)).close();
-    }
-  }
-
-  @Test
-  void aStaticInitializerMayObserveItsOwnType() {
-    assertThat(done(Stores.run(() -> Settings.SEEN).result())).containsExactly(new Settings(7));
-  }
-
-  /** Its value changes while the class is being initialized. */
-  record ChangingSettings(int batchSize) {
-    static final BlockingQueue<ChangingSettings> SEEN = new LinkedBlockingQueue<>();
-    static final Subscription OBSERVER =
-        balsa.value(KEY, ChangingSettings.class, new ChangingSettings(100)).observe(SEEN::add);
-
-    static {
-      for (int size = 8; size <= 20; size++) {
-        store(size); // Fails if the event loop waits for this class.
-      }
-    }
-  }
-
-  @Test
-  void aChangeDuringAStaticInitializerBlocksNoEventLoop() {
-    try (Subscription _ = done(Stores.run(() -> ChangingSettings.OBSERVER).result())) {
-      until(() -> ChangingSettings.SEEN.contains(new ChangingSettings(20)));
-    }
-  }
-
   /** Its constructor needs the class that is being initialized. */
-  record PoolSettings(int batchSize) {
-    static final List<String> NAMES = new CopyOnWriteArrayList<>();
-
-    static {
-      balsa
-          .values("tuning/", PoolSettings.class, new PoolSettings(100))
-          .observe(each -> NAMES.add(each.name()))
-          .close();
-    }
+  record Settings(int batchSize) {
+    static final Subscription OBSERVER =
+        balsa.value(KEY, Settings.class, new Settings(100)).observe(_ -> {});
   }
 
+  /** Runs all cases together, because each takes over 30 s. */
   @Test
-  void aStaticInitializerMayObserveManyValuesOfItsOwnType() {
-    assertThat(done(Stores.run(() -> PoolSettings.NAMES).result())).containsExactly("pool");
+  @Tag("extended")
+  void aListenerThatWaitsForItsCallerFailsTheCallButASlowListenerDoesNot() {
+    CompletableFuture<Void> mayEnd = new CompletableFuture<>();
+    Stores.Running<Subscription> slow =
+        Stores.run(() -> Kind.MIRROR.open(balsa, () -> Await.until(mayEnd::isDone)));
+    Await.never("the slow listener ends", Duration.ofSeconds(1), slow.result()::isDone);
+    Stores.Running<Subscription> initializer = Stores.run(() -> Settings.OBSERVER);
+
+    List<CompletableFuture<Subscription>> calls =
+        Stream.of(Kind.values())
+            .map(kind -> Stores.run(() -> openUnderTheListenersMonitor(kind)).result())
+            .toList();
+    until("the calls end", () -> calls.stream().allMatch(CompletableFuture::isDone));
+
+    assertThat(calls)
+        .map(Stores::failure)
+        .allSatisfy(
+            failure ->
+                assertThat(failure)
+                    .isInstanceOf(IllegalStateException.class)
+                    .hasMessageContainingAll("stood still", "synchronized"));
+    assertThat(Stores.failure(initializer.result()))
+        .rootCause()
+        .hasMessageContaining("stood still");
+    mayEnd.complete(null);
+    done(slow.result()).close();
+    until(() -> !balsa.isSubscribing());
   }
 
-  @Test
-  void noSubscriptionWaitsForAMonitorThatItsCallerHolds() throws InterruptedException {
+  private Subscription openUnderTheListenersMonitor(Kind kind) {
     Object monitor = new Object();
-    Set<String> delivered = ConcurrentHashMap.newKeySet();
-    Consumer<String> listener =
-        name -> {
-          synchronized (monitor) {
-            delivered.add(name);
-          }
-        };
-    Election election = balsa.election("coordinator");
-
-    try (Leadership _ = election.campaign("me")) {
-      Stores.Running<List<Subscription>> opening =
-          Stores.run(
-              () -> {
-                synchronized (monitor) {
-                  return List.of(
-                      election.observe(_ -> listener.accept("election")),
-                      balsa.watch(Watch.key(KEY), _ -> listener.accept("watch")),
-                      Kind.VALUE.open(balsa, () -> listener.accept("value")),
-                      Kind.MIRROR.open(balsa, () -> listener.accept("mirror")));
-                }
-              });
-
-      List<Subscription> subscriptions = done(opening.result());
-      store(8);
-      until(() -> delivered.equals(Set.of("election", "watch", "value", "mirror")));
-      subscriptions.forEach(Subscription::close);
+    synchronized (monitor) {
+      return kind.open(
+          balsa,
+          () -> {
+            synchronized (monitor) {
+              noteThread();
+            }
+          });
     }
   }
 
@@ -224,12 +187,12 @@ class FirstDeliveryTest {
 
     try (LogLines log = LogLines.warningsOf(Delivery.class.getName());
         Subscription _ = kind.open(balsa, failing)) {
-      assertThat(log.count("WARN", "listener failed")).isOne();
-      assertThat(threads.poll()).isSameAs(Thread.currentThread());
+      until(() -> log.count("WARN", "listener failed") == 1);
+      threads.remove();
 
       store(8);
 
-      assertThat(next(threads)).isNotSameAs(Thread.currentThread());
+      assertThat(next(threads)).isNotNull();
     }
   }
 

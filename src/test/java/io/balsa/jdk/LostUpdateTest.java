@@ -4,7 +4,6 @@ import static io.balsa.jdk.Stores.done;
 import static io.balsa.kit.Await.never;
 import static io.balsa.kit.Await.until;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.balsa.client.ErrorKinds;
@@ -213,20 +212,20 @@ class LostUpdateTest {
   }
 
   @Test
-  void aSaleUnderAHoldThatAnotherThreadWouldCloseIsRefused() {
-    Runnable sale =
+  void aSaleUnderAHoldThatAnotherThreadClosesIsCommittedBeforeTheNextSale() {
+    CompletableFuture<CompletionStage<Void>> next = new CompletableFuture<>();
+
+    inTransaction(
         () -> {
           Hold hold = done(lock.tryLockAsync(Duration.ZERO).thenApply(Optional::orElseThrow));
           row.sell();
           done(CompletableFuture.runAsync(hold::close));
-          done(inOtherTransaction(() -> lock.run(_ -> row.sell())));
-        };
+          assertThat(member.list("balsa/lock/stock/")).hasSize(1);
+          next.complete(sellWithCallAsync(lock, row));
+        });
 
-    assertThatIllegalStateException()
-        .isThrownBy(() -> inTransaction(sale))
-        .withMessageContaining("tryLockAsync was called inside a Spring transaction");
-
-    assertThat(row.stock()).isEqualTo(10);
+    done(done(next));
+    assertThat(row.stock()).isEqualTo(8);
   }
 
   @Test
@@ -278,13 +277,13 @@ class LostUpdateTest {
   }
 
   @Test
-  void anAfterCommitCallbackIsRefusedLockAsyncButCanStartCallAsync() {
+  void anAfterCommitCallbackMayTakeAnotherLockAndStartCallAsync() {
     CompletableFuture<CompletionStage<Void>> later = new CompletableFuture<>();
     TransactionSynchronization callback =
         new TransactionSynchronization() {
           @Override
           public void afterCommit() {
-            assertThatIllegalStateException().isThrownBy(lock::lockAsync);
+            done(member.lock("cache").lockAsync()).close();
             later.complete(sellWithCallAsync(lock, row));
           }
         };

@@ -4,15 +4,17 @@ import static io.balsa.jdk.Stores.done;
 import static io.balsa.kit.Await.until;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.balsa.kit.Await;
 import java.time.Duration;
+import java.util.List;
 import java.util.Set;
-import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ForkJoinPool;
-import java.util.concurrent.ForkJoinTask;
-import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -21,8 +23,10 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.transaction.support.TransactionTemplate;
 
-/** Tests waits in a fork-join pool with one thread, and the clean-up of a cancelled task. */
+/** Tests waits in fork-join pools, and the clean-up of a cancelled task. */
 class PooledThreadsTest {
+  private static final int PARALLELISM = ForkJoinPool.getCommonPoolParallelism();
+
   private static BalsaMember balsa;
 
   @BeforeAll
@@ -38,9 +42,9 @@ class PooledThreadsTest {
   @ParameterizedTest
   @Tag("extended")
   @ValueSource(strings = {"run", "lock", "tryRun"})
-  void aWaiterLeavesThePoolAThreadForTheHolder(String method) {
+  void waitersLeaveTheCommonPoolAThreadForTheHolder(String method) {
     FencedLock lock = balsa.lock(method);
-    Callable<Boolean> wait =
+    Supplier<Boolean> wait =
         () ->
             switch (method) {
               case "run" -> lock.call(_ -> true);
@@ -54,37 +58,26 @@ class PooledThreadsTest {
                 }
               }
             };
-    try (ForkJoinPool pool = new ForkJoinPool(1);
-        Hold hold = done(lock.lockAsync())) {
-      ForkJoinTask<Boolean> waiter = pool.submit(wait);
-      awaitWaiter(method);
+    try (Hold hold = done(lock.lockAsync())) {
+      List<CompletableFuture<Boolean>> waiters = fillCommonPool(wait);
 
-      done(CompletableFuture.runAsync(hold::close, pool));
+      done(CompletableFuture.runAsync(hold::close, ForkJoinPool.commonPool()));
 
-      assertThat(waiter.join()).isTrue();
+      assertThat(waiters).map(Stores::done).containsOnly(true);
     }
   }
 
   @Test
   @Tag("extended")
-  void aWaiterBlocksPlainlyIfThePoolHasNoSpareThread() {
-    FencedLock lock = balsa.lock("full");
-    try (ForkJoinPool pool =
-            new ForkJoinPool(
-                1,
-                ForkJoinPool.defaultForkJoinWorkerThreadFactory,
-                null,
-                false,
-                1,
-                /* maximumPoolSize= */ 1,
-                1,
-                null,
-                1,
-                TimeUnit.MINUTES);
+  void anApplicationsPoolKeepsItsSize() {
+    FencedLock lock = balsa.lock("own");
+    try (ForkJoinPool pool = new ForkJoinPool(1);
         var _ = done(lock.lockAsync())) {
       Supplier<Boolean> wait = () -> lock.tryRun(Duration.ofSeconds(2), _ -> {});
 
       assertThat(done(CompletableFuture.supplyAsync(wait, pool))).isFalse();
+
+      assertThat(pool.getPoolSize()).isOne();
     }
   }
 
@@ -92,13 +85,17 @@ class PooledThreadsTest {
   void shortWaitsDoNotGiveEachTaskAThread() {
     FencedLock lock = balsa.lock("short");
     Set<Thread> threads = ConcurrentHashMap.newKeySet();
-    try (ForkJoinPool pool = new ForkJoinPool(2)) {
-      for (int i = 0; i < 100; i++) {
-        pool.execute(() -> lock.run(_ -> threads.add(Thread.currentThread())));
-      }
-    }
+    int before = Math.max(ForkJoinPool.commonPool().getPoolSize(), PARALLELISM);
 
-    assertThat(threads).hasSizeBetween(1, 10); // A stall of the machine may add a few.
+    IntStream.range(0, 200)
+        .mapToObj(
+            _ ->
+                CompletableFuture.runAsync(
+                    () -> lock.run(_ -> threads.add(Thread.currentThread()))))
+        .toList()
+        .forEach(Stores::done);
+
+    assertThat(threads).hasSizeBetween(1, before + 10); // A stall of the machine may add a few.
   }
 
   @Test
@@ -106,16 +103,25 @@ class PooledThreadsTest {
   void aWaitInsideATransactionAsksForNoSpareThread() {
     FencedLock lock = balsa.lock("connection");
     try (StockDatabase database = new StockDatabase();
-        ForkJoinPool pool = new ForkJoinPool(1);
         var _ = done(lock.lockAsync())) {
       TransactionTemplate transactions = new TransactionTemplate(database.transactions());
-
-      done(
+      CompletableFuture<Thread> waiter = new CompletableFuture<>();
+      CompletableFuture<Boolean> waited =
           CompletableFuture.supplyAsync(
-              () -> transactions.execute(_ -> lock.tryRun(Duration.ofSeconds(2), _ -> {})), pool));
+              () -> {
+                waiter.complete(Thread.currentThread());
+                return transactions.execute(_ -> lock.tryRun(Duration.ofSeconds(3), _ -> {}));
+              });
 
-      assertThat(pool.getPoolSize()).isOne();
+      Await.never("a managed block", Duration.ofSeconds(2), () -> isInManagedBlock(done(waiter)));
+
+      assertThat(done(waited)).isFalse();
     }
+  }
+
+  private static boolean isInManagedBlock(Thread thread) {
+    return Stream.of(thread.getStackTrace())
+        .anyMatch(frame -> frame.getMethodName().equals("managedBlock"));
   }
 
   @Test
@@ -142,7 +148,19 @@ class PooledThreadsTest {
     balsa.semaphore("parts", 1).tryAcquire().orElseThrow().close();
   }
 
-  private static void awaitWaiter(String name) {
-    until("the task waits", () -> balsa.list("balsa/lock/" + name + "/").size() == 2);
+  /** Returns when each thread of the common pool has begun the task. */
+  private static List<CompletableFuture<Boolean>> fillCommonPool(Supplier<Boolean> task) {
+    AtomicInteger begun = new AtomicInteger();
+    Supplier<Boolean> counted =
+        () -> {
+          begun.incrementAndGet();
+          return task.get();
+        };
+    List<CompletableFuture<Boolean>> all =
+        IntStream.range(0, PARALLELISM)
+            .mapToObj(_ -> CompletableFuture.supplyAsync(counted))
+            .toList();
+    until("the pool is full", () -> begun.get() == PARALLELISM);
+    return all;
   }
 }

@@ -4,6 +4,8 @@ import static io.balsa.kit.Await.await;
 import static io.balsa.kit.Await.until;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.balsa.client.RefusedException;
+import io.balsa.kit.Await;
 import io.balsa.kit.TempVertx;
 import io.vertx.core.Context;
 import io.vertx.core.DeploymentOptions;
@@ -11,17 +13,23 @@ import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.ThreadingModel;
 import io.vertx.core.Vertx;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests the JDK API's locks in a verticle that runs one virtual thread at a time. */
 class VirtualThreadVerticleTest {
+  private static final Duration TTL = Duration.ofSeconds(5);
+
   private static BalsaMember balsa;
 
   @TempVertx private Vertx vertx;
@@ -49,19 +57,70 @@ class VirtualThreadVerticleTest {
   }
 
   @Test
-  void aWaitIsRefusedWhileAnotherTaskAwaitsUnderALock() {
+  void tasksMayAwaitUnderLocksThatDoNotExcludeEachOther() {
     Context verticle = deploy();
-    CompletableFuture<Void> holder = in(verticle, () -> balsa.lock("a").run(_ -> awaitEnd()));
-    await(isHeld.future());
+    FencedLock shared = balsa.readWriteLock("shared").readLock();
+    AtomicInteger holders = new AtomicInteger();
 
-    assertRefused(in(verticle, () -> balsa.lock("a").run(_ -> {})));
-    assertRefused(in(verticle, () -> balsa.lock("b").lock()));
-    assertRefused(in(verticle, () -> balsa.semaphore("s", 1).acquire()));
-    Stores.done(in(verticle, () -> assertThat(balsa.lock("a").tryLock()).isFalse()));
+    List<CompletableFuture<Void>> tasks =
+        IntStream.range(0, 10)
+            .mapToObj(
+                i ->
+                    in(
+                        verticle,
+                        () -> {
+                          try (var _ = balsa.semaphore("many", 100).acquire()) {
+                            shared.run(
+                                _ ->
+                                    balsa
+                                        .lock("order-" + i)
+                                        .run(
+                                            _ -> {
+                                              holders.incrementAndGet();
+                                              mayEnd.future().await();
+                                            }));
+                          }
+                        }))
+            .toList();
+
+    until("all hold their locks", () -> holders.get() == 10);
+    mayEnd.complete();
+    tasks.forEach(Stores::done);
+  }
+
+  /** Runs all cases together, because each takes over 20 s. */
+  @Test
+  @Tag("extended")
+  void onlyAWaitThatKeepsAnotherTaskFromItsUnlockHasALimit() {
+    FencedLock awaited = balsa.lock("awaited", TTL);
+    FencedLock asynchronous = balsa.lock("asynchronous", TTL);
+    FencedLock elsewhere = balsa.lock("elsewhere", TTL);
+    Context first = deploy();
+    Context second = deploy();
+    CompletableFuture<Void> holder = in(first, () -> awaited.run(_ -> awaitEnd()));
+    await(isHeld.future());
+    CompletableFuture<Hold> hold = new CompletableFuture<>();
+    CompletableFuture<Void> asynchronousHolder =
+        in(
+            second,
+            () -> {
+              try (Hold held = awaitLock("asynchronous")) {
+                hold.complete(held);
+                mayEnd.future().await();
+              }
+            });
+    Stores.done(hold);
+    CompletableFuture<Void> standby;
+    try (var _ = Stores.done(elsewhere.lockAsync())) {
+      standby = in(deploy(), () -> elsewhere.run(_ -> {}));
+      Await.never("the standby gives up", Duration.ofSeconds(1), standby::isDone);
+
+      Stream.of(in(first, () -> awaited.run(_ -> {})), in(second, () -> asynchronous.run(_ -> {})))
+          .forEach(VirtualThreadVerticleTest::assertTimedOut);
+    }
 
     mayEnd.complete();
-    Stores.done(holder);
-    Stores.done(in(verticle, () -> balsa.lock("a").run(_ -> {})));
+    Stores.done(CompletableFuture.allOf(holder, asynchronousHolder, standby));
   }
 
   @Test
@@ -148,10 +207,10 @@ class VirtualThreadVerticleTest {
     return Future.fromCompletionStage(balsa.lock(name).lockAsync()).await();
   }
 
-  private static void assertRefused(CompletableFuture<Void> task) {
+  private static void assertTimedOut(CompletableFuture<Void> task) {
     assertThat(Stores.failure(task))
-        .isInstanceOf(IllegalStateException.class)
-        .hasMessageContainingAll("virtual-thread verticle", "withLock");
+        .isInstanceOf(RefusedException.class)
+        .hasMessageContainingAll("not acquired", "virtual-thread verticle", "withLock");
   }
 
   private Context deploy() {

@@ -194,14 +194,14 @@ class JsonSealingTest {
   }
 
   @Test
-  void twoVariantsAreBadAndTheMessageHasThePatchThatRemovesTheOlder() {
+  void twoVariantsAreBadAndTheMessageHasAPatchThatRemovesEach() {
     String two = "{'Account':{'balance':5},'Closed':{'reason':'x'}}";
 
     assertBad(
         two,
         Sealed.Stored.class,
         "found both 'Account' and 'Closed', expected only one of them: to remove 'Account', apply"
-            + " the merge patch {'Account':null}");
+            + " the merge patch {'Account':null}; to remove 'Closed' instead, apply {'Closed':null}");
     assertBad("{'main':" + two + "}", Sealed.Ledger.class, "patch {'main':{'Account':null}}");
     assertBad(
         "{'byName':{'a/b':" + two + "}}",

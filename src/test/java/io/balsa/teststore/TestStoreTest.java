@@ -15,6 +15,7 @@ import io.balsa.jdk.Hold;
 import io.balsa.jdk.Item;
 import io.balsa.jdk.Job;
 import io.balsa.jdk.JobRun;
+import io.balsa.jdk.Lease;
 import io.balsa.jdk.MemberSettings;
 import io.balsa.jdk.Mirror;
 import io.balsa.jdk.TestStore;
@@ -454,6 +455,9 @@ class TestStoreTest {
     lead(a, "a");
     nightly(a).schedule(noting("a"));
     b.put("expiring", "v", Duration.ofHours(1));
+    Lease lease = b.lease(Duration.ofHours(1));
+    b.put("leased", "v", lease);
+    lease.expireAfter(lease.ttl());
 
     store.beginOutage();
     store.advance(Duration.ofSeconds(9).minus(MILLI));
@@ -465,10 +469,11 @@ class TestStoreTest {
 
     assertThat(seen).containsExactly("a stopped", "a 2027-01-03T12:00:00Z #1");
     assertThat(leader()).isEqualTo("a");
-    store.advance(Duration.ofSeconds(10).minus(MILLI));
-    assertThat(b.get("expiring")).as("in the grace period").isPresent();
-    store.advance(MILLI);
     assertThat(b.get("expiring")).isEmpty();
+    store.advance(Duration.ofSeconds(10).minus(MILLI));
+    assertThat(b.get("leased")).as("in the grace period").isPresent();
+    store.advance(MILLI);
+    assertThat(b.get("leased")).isEmpty();
   }
 
   @Test

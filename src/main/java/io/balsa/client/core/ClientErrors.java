@@ -200,6 +200,18 @@ public final class ClientErrors {
             + " with tryRun or tryLock");
   }
 
+  /** Ends a wait that has kept the other tasks of a verticle from releasing their locks. */
+  public static RefusedException lockTimeoutInVerticle(String name, long waitMillis) {
+    return refused(
+        LOCKED,
+        ErrorKinds.LOCK_TIMEOUT,
+        Text.format(
+            "'%s' was not acquired within %d ms by a call that blocks a virtual-thread verticle."
+                + " Another task of that verticle holds or wants a lock, and cannot run, so this"
+                + " may be a deadlock: use withLock of the Vert.x API",
+            name, waitMillis));
+  }
+
   /** Ends a wait for a lock that only another thread's transaction has kept all that time. */
   public static RefusedException lockKeptByTransaction(
       String name, long waitMillis, String thread) {

@@ -17,6 +17,10 @@ import java.util.Map;
  * however long the lease has been due. The grace is at most the lease's TTL, or the time that the
  * log records for it.
  *
+ * <p>No holder waits to renew the lease of expiring keys, which has {@link Lease#emptySeconds}. Its
+ * grace ends at the latest one TTL after it was due, so a long outage does not bring such keys
+ * back.
+ *
  * <p>A lease gets that grace once until its next renewal. When a lease lives on although it is due,
  * the leader records in the log that it has one second left. This leader keeps to the grace, but
  * later leaders give none. So elections and restarts cannot keep a lease alive.
@@ -57,6 +61,7 @@ public final class LeaseClock {
     long dueNanos;
     long endNanos; // Invariant: not before it is due.
     boolean isInherited; // Renewed before this member led.
+    boolean isForExpiringKeys;
     long wakeNanos; // When it is reported next.
     int position;
 
@@ -103,6 +108,7 @@ public final class LeaseClock {
       put(position, timer);
     }
     timer.renewals = lease.renewals();
+    timer.isForExpiringKeys = lease.emptySeconds() != 0;
     timer.recordedNanos = nanos(lease.remainingSeconds());
     long left = nanos(lease.ttlSeconds()) - (nowNanos - renewedNanos);
     timer.dueNanos = nowNanos + Math.min(left, timer.recordedNanos);
@@ -221,7 +227,7 @@ public final class LeaseClock {
     timer.endNanos = timer.dueNanos;
     if (timer.isInherited) {
       long left = timer.dueNanos - promotedNanos; // Negative if it was due before.
-      long overdue = timer.hasUsedGrace() ? Math.max(-left, 0) : 0;
+      long overdue = timer.hasUsedGrace() || timer.isForExpiringKeys ? Math.max(-left, 0) : 0;
       long grace = Math.min(periods.grace(), timer.recordedNanos - overdue);
       timer.endNanos = promotedNanos + Math.max(left, grace);
     }

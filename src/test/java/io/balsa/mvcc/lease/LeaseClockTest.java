@@ -91,6 +91,16 @@ class LeaseClockTest {
     assertThat(clock.remainingSeconds(7, seconds * SECOND)).isEqualTo(10);
   }
 
+  @ParameterizedTest
+  @CsvSource({"5, 10", "14, 6", "20, 0", "3600, 0"})
+  void expiringKeysStayAtMostOneTimeToLiveAfterTheyWereDue(long seconds, long leftSeconds) {
+    renewed(new Lease(7, 10, 1, 10, 0, /* emptySeconds= */ 7), 0);
+
+    clock.promoted(seconds * SECOND);
+
+    assertThat(clock.remainingSeconds(7, seconds * SECOND)).isEqualTo(leftSeconds);
+  }
+
   @Test
   void aLeaseGetsTheGraceOnceUntilItsNextRenewal() {
     renewed(new Lease(7, 10, 1), 0);
