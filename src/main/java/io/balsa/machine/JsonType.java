@@ -91,7 +91,8 @@ abstract class JsonType {
           raw,
           raw.getName()
               + " is not supported: "
-              + KotlinTypes.advice(raw).orElse("use a record, or a Codec of your own"));
+              + KotlinTypes.advice(raw)
+                  .orElse("use a record, or for a state machine a Codec of your own"));
     }
 
     Unsupported(Class<?> raw, String reason) {

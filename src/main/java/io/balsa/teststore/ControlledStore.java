@@ -42,6 +42,7 @@ public final class ControlledStore {
   private final StoreLeases leases;
   private final List<Instance> instances = new CopyOnWriteArrayList<>();
   private boolean isInOutage;
+  private boolean isMoving;
   private volatile Duration waitLimit = WAIT_LIMIT;
   private volatile boolean isClosed;
   private volatile boolean hasEnded;
@@ -169,7 +170,15 @@ public final class ControlledStore {
             throw new IllegalArgumentException(
                 "time: found " + end + ", expected " + time.instant() + " to " + lastInstant);
           }
-          return runUntil(end.toEpochMilli(), isJump, own);
+          if (!own.isEmpty()) { // Work may move the time while the test waits for that work.
+            return runUntil(end.toEpochMilli(), isJump, own);
+          }
+          if (isMoving) {
+            throw new IllegalStateException(
+                "the test store's time is moving already: wait for the earlier call's result");
+          }
+          isMoving = true;
+          return runUntil(end.toEpochMilli(), isJump, own).andThen(_ -> isMoving = false);
         });
   }
 

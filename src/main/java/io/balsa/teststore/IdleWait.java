@@ -72,7 +72,11 @@ final class IdleWait {
 
   private IllegalStateException overdue(Duration limit) {
     String open =
-        blockers().stream().map(Object::toString).sorted().collect(Collectors.joining(", "));
+        blockers().stream()
+            .map(Object::toString)
+            .distinct()
+            .sorted()
+            .collect(Collectors.joining(", "));
     return new IllegalStateException(
         "the test store is not idle after "
             + limit.toMillis()

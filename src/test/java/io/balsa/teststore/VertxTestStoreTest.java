@@ -6,23 +6,32 @@ import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 
 import io.balsa.client.BalsaClient;
 import io.balsa.client.JobOptions;
+import io.balsa.client.Scope;
 import io.balsa.client.ServiceInstance;
 import io.balsa.jdk.TestStore;
 import io.balsa.junit5.BalsaExtension;
 import io.balsa.junit5.VertxTestStore;
+import io.balsa.kit.Await;
 import io.balsa.kit.OnEachThreadingModel;
 import io.balsa.kit.TempVertx;
 import io.balsa.kit.TestVerticle;
 import io.reactivex.rxjava3.core.Single;
+import io.vertx.core.Context;
+import io.vertx.core.Future;
+import io.vertx.core.Promise;
 import io.vertx.core.ThreadingModel;
 import io.vertx.core.Vertx;
+import io.vertx.core.buffer.Buffer;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 @ExtendWith(BalsaExtension.class)
 class VertxTestStoreTest {
@@ -48,6 +57,58 @@ class VertxTestStoreTest {
     assertThat(runs)
         .map(Instant::toString)
         .containsExactly("2027-01-01T03:00:00Z", "2027-01-02T03:00:00Z");
+  }
+
+  @ParameterizedTest
+  @EnumSource(names = {"WORKER", "VIRTUAL_THREAD"})
+  void aCrashEndsOnlyWhenTheBusySuccessorHasBegunItsTask(
+      ThreadingModel model, VertxTestStore store) {
+    BalsaClient a = store.connect("a");
+    BalsaClient b = store.connect("b");
+    a.election("e").whileLeading(Buffer.buffer(), Scope::cancelled);
+    await(store.awaitIdle());
+    AtomicBoolean leads = new AtomicBoolean();
+    TestVerticle verticle = TestVerticle.deploy(vertx, model);
+    Context context =
+        verticle.run(
+            () -> {
+              b.election("e")
+                  .whileLeading(
+                      Buffer.buffer(),
+                      scope -> {
+                        leads.set(true);
+                        return scope.cancelled();
+                      });
+              return Vertx.currentContext();
+            });
+    await(store.awaitIdle());
+    CompletableFuture<Void> mayGoOn = new CompletableFuture<>();
+    context.runOnContext(_ -> mayGoOn.join());
+
+    Future<Void> crashed = store.crash(a);
+    try {
+      Await.never("the crash ends", Duration.ofMillis(300), crashed::isComplete);
+    } finally {
+      mayGoOn.complete(null);
+    }
+
+    await(crashed);
+    assertThat(leads).isTrue();
+  }
+
+  @Test
+  void refusesToMoveTheTimeWhileItMoves(VertxTestStore store) {
+    Promise<Void> mayEnd = Promise.promise();
+    store.connect("a").job("nightly", NIGHTLY).schedule(_ -> mayEnd.future());
+    Future<Void> first = store.advance(Duration.ofDays(1));
+
+    Throwable refusal = Await.failure(store.advance(Duration.ofDays(1)));
+
+    assertThat(refusal).hasMessageContaining("moving already");
+    mayEnd.complete();
+    await(first);
+    await(store.advance(Duration.ofDays(1)));
+    assertThat(store.clock().instant()).hasToString("2000-01-03T00:00:00Z");
   }
 
   @Test

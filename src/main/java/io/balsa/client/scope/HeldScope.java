@@ -15,6 +15,7 @@ import io.vertx.core.Promise;
 import java.util.Objects;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
@@ -116,12 +117,25 @@ public class HeldScope implements Scope, Expiring {
 
   /** Works like {@link #run}, for work that a routine starts and no caller waits for. */
   final <T> Future<T> runInRoutine(Scheduler caller, Supplier<Future<T>> work) {
-    Scheduler.Pending reported =
-        clientContext
-            .scheduler()
-            .hooks()
-            .workBegan(acquisition.name(), this::mustEnd, acquisition.holder()::worksOn);
-    return run(caller, work).andThen(_ -> reported.cancel());
+    Scheduler.Pending reported = report(this::mustEnd);
+    Scheduler.Pending starting = report(() -> true);
+    Future<T> outcome = run(caller, work);
+    if (!starting.equals(Scheduler.Pending.NONE) && !outcome.isComplete()) {
+      caller.later(starting::cancel); // Runs when the work has returned its future, or awaits.
+    }
+    return outcome.andThen(
+        _ -> {
+          starting.cancel();
+          reported.cancel();
+        });
+  }
+
+  /** Tells a test store of work, for which it waits while the condition holds. */
+  private Scheduler.Pending report(BooleanSupplier isAwaited) {
+    return clientContext
+        .scheduler()
+        .hooks()
+        .workBegan(acquisition.name(), isAwaited, acquisition.holder()::worksOn);
   }
 
   /** A leader's or an owner's work may go on until it is told to stop. */
@@ -129,10 +143,17 @@ public class HeldScope implements Scope, Expiring {
     return acquisition.alarm().isComplete();
   }
 
+  /**
+   * Refuses a null, which is usually a forgotten future whose work would go on without the lock.
+   */
+  static <F extends Future<?>> F required(F ofWork) {
+    return Objects.requireNonNull(ofWork, "the work's future");
+  }
+
   private <T> Future<T> begin(Supplier<Future<T>> work) {
     Thread outer = acquisition.holder().enterThread();
     try {
-      return Objects.requireNonNull(work.get(), "the work's future");
+      return required(work.get());
     } catch (Throwable thrown) {
       return Future.failedFuture(thrown);
     } finally {

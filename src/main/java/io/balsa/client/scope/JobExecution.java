@@ -155,7 +155,7 @@ public final class JobExecution extends HeldScope implements JobRun {
     Scheduler.Pending timer =
         limit == 0 ? Scheduler.Pending.NONE : calendar.after(limit, () -> timeOut(limit));
     startNanos = calendar.nanos();
-    Supplier<Future<Void>> task = () -> work.apply(this).mapEmpty();
+    Supplier<Future<Void>> task = () -> required(work.apply(this)).mapEmpty();
     return (job.planner.isScheduled() ? runInRoutine(caller, task) : run(caller, task))
         .andThen(
             ended -> {

@@ -3,6 +3,7 @@ package app;
 import static io.vertx.core.Future.failedFuture;
 import static io.vertx.core.Future.succeededFuture;
 import static java.util.Objects.requireNonNull;
+import static java.util.concurrent.TimeUnit.MILLISECONDS;
 
 import io.balsa.client.BalsaClient;
 import io.balsa.client.Condition;
@@ -14,6 +15,7 @@ import io.balsa.client.Scope;
 import io.balsa.client.Txn;
 import io.balsa.client.TxnResult;
 import io.vertx.core.Future;
+import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.eventbus.DeliveryOptions;
@@ -22,6 +24,7 @@ import io.vertx.core.eventbus.MessageConsumer;
 import io.vertx.core.eventbus.MessageConsumerOptions;
 import io.vertx.core.json.JsonObject;
 import java.time.Instant;
+import java.util.concurrent.TimeoutException;
 
 /**
  * The stock of each item, which only the owner of the item's partition changes. A command is a JSON
@@ -49,9 +52,11 @@ final class Stock {
   private Future<Void> serve(PartitionScope scope) {
     var options = new MessageConsumerOptions().setAddress("stock." + scope.partition()).setMaxBufferedMessages(100);
     MessageConsumer<JsonObject> commands = vertx.eventBus().consumer(options);
-    commands.pause().fetch(1).handler(command -> succeededFuture().compose(_ -> applyOnce(scope, command.body()))
+    // An await inside the handler itself would corrupt the queue of a paused consumer.
+    commands.pause().fetch(1).handler(command -> vertx.runOnContext(_ -> succeededFuture()
+        .compose(_ -> applyOnce(scope, command.body()))
         .onComplete(command::reply, failure -> command.fail(503, failure.toString()))
-        .onComplete(_ -> commands.fetch(1)));
+        .onComplete(_ -> commands.fetch(1))));
     return scope.cancelled().compose(_ -> commands.unregister());
   }
 
@@ -68,9 +73,24 @@ final class Stock {
   }
 
   Future<Message<String>> send(JsonObject command, Instant deadline) {
+    Promise<Message<String>> result = Promise.promise();
+    attempt(command, deadline, 2_000, result);
+    return result.future();
+  }
+
+  private void attempt(JsonObject command, Instant deadline, long patienceMillis, Promise<Message<String>> result) {
     String address = "stock." + Math.floorMod(command.getString("item").hashCode(), PARTITIONS);
-    return vertx.eventBus().<String>request(address, command, new DeliveryOptions().setSendTimeout(2_000))
-        .recover(e -> Instant.now().isAfter(deadline) ? failedFuture(e) : vertx.timer(100).compose(_ -> send(command, deadline)));
+    long leftMillis = Math.max(2_000, Instant.now().until(deadline).toMillis());
+    vertx.eventBus().<String>request(address, command, new DeliveryOptions().setSendTimeout(leftMillis))
+        .onSuccess(result::tryComplete)
+        .timeout(patienceMillis, MILLISECONDS)
+        .onFailure(e -> vertx.setTimer(100, _ -> {
+          if (result.future().isComplete() || Instant.now().isAfter(deadline)) {
+            result.tryFail(e);
+          } else {
+            attempt(command, deadline, e instanceof TimeoutException ? 2 * patienceMillis : patienceMillis, result);
+          }
+        }));
   }
 
   /**

@@ -77,6 +77,21 @@ class StockTest {
   }
 
   @Test
+  void aReplyCountsAlthoughTheCommandHasBeenRepeatedMeanwhile(Vertx vertx) {
+    AtomicBoolean hasReplied = new AtomicBoolean();
+    vertx.eventBus().addOutboundInterceptor(delivery -> {
+      if (!"5".equals(delivery.body())) {
+        delivery.next();
+      } else if (!hasReplied.getAndSet(true)) {
+        vertx.setTimer(2_500, _ -> delivery.next());
+      }
+    });
+    stock.start();
+
+    assertEquals("5", send("delivery", 5).await());
+  }
+
+  @Test
   void aBurstBeyondThePartitionsQueueIsServed() {
     stock.start();
 
