@@ -102,7 +102,7 @@ public class BalsaStore implements AutoCloseable {
     this.closeDeadline = CloseDeadline.STANDARD;
     this.client = InternalClient.of(loop.newClient(new BalsaClientOptions()));
     CompletableFuture<Void> closed =
-        loop.close(CLOSE_REASON + ": it was never started", client::close);
+        loop.close(CLOSE_REASON + ": it was never started, as in a training run", client::close);
     CompletableFuture<Void> idleEnd = loop.beginIdle();
     this.closer =
         () -> {

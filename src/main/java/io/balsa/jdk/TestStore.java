@@ -241,7 +241,8 @@ public final class TestStore implements AutoCloseable {
   /**
    * Takes the store's quorum away. Each request that needs a quorum is refused as {@code
    * no-leader}, without the wait for the request timeout that a real member adds. Unlike a real
-   * outage, this one never leaves the outcome of a write unknown.
+   * outage, this one leaves no outcome unknown, except that of an unlock, which keeps trying until
+   * its timeout.
    *
    * <p>Holders lose their locks once the test has moved the time by nine tenths of the TTL. No
    * lease ends in the store before the outage does, not even that of a crashed instance.

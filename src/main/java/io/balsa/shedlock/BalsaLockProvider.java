@@ -140,6 +140,7 @@ public final class BalsaLockProvider implements ExtensibleLockProvider {
   private Optional<SimpleLock> acquire(LockConfiguration configuration) {
     Hold hold = new Hold(configuration, new CopyOnWriteArrayList<>());
     boolean isAcquired = false;
+    openLocks.add(hold.openLock); // A shutdown must also wait for a write that is under way.
     try {
       isAcquired = hold.write(hold.atMostUntil, this::isFree);
     } catch (BalsaException e) {
@@ -147,13 +148,10 @@ public final class BalsaLockProvider implements ExtensibleLockProvider {
     } finally {
       if (!isAcquired) { // Undoes a write whose outcome is unknown, or prevents it.
         hold.leases.forEach(lease -> lease.expireAfter(Duration.ZERO));
+        openLocks.remove(hold.openLock);
       }
     }
-    if (!isAcquired) {
-      return Optional.empty();
-    }
-    openLocks.add(hold.openLock);
-    return Optional.of(hold);
+    return isAcquired ? Optional.of(hold) : Optional.empty();
   }
 
   /**

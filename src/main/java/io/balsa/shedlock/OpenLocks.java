@@ -12,8 +12,8 @@ import java.util.WeakHashMap;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Tracks the ShedLock locks whose tasks are still running. A task cannot unlock once its {@link
- * BalsaStore} is closed, so a shutdown first waits for these locks.
+ * Tracks the ShedLock locks that are being acquired, or whose tasks are still running. A task
+ * cannot unlock once its {@link BalsaStore} is closed, so a shutdown first waits for these locks.
  *
  * <p>The shutdown code cannot ask the {@link BalsaLockProvider} for its locks, because the
  * application may have hidden the provider in a wrapper. Instead, a static map holds one instance

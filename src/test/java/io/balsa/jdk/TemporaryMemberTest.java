@@ -190,7 +190,8 @@ class TemporaryMemberTest {
     try (BalsaMember proxy = new BalsaMember() {}) {
       FencedLock lock = proxy.lock("job");
 
-      assertThatThrownBy(lock::lock).hasMessage("the client is closed: it was never started");
+      assertThatThrownBy(lock::lock)
+          .hasMessage("the client is closed: it was never started, as in a training run");
       assertThat(proxy.clientPorts()).isEmpty();
     }
   }

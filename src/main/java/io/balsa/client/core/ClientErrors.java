@@ -196,8 +196,9 @@ public final class ClientErrors {
             + waitMillis
             + " ms inside a Spring transaction. Transactions keep their locks until they end, so"
             + " this may be a deadlock: wait for callAsync only after the transaction, and take all"
-            + " locks before its first write and in the same order. Otherwise, set your own limit"
-            + " with tryRun or tryLock");
+            + " locks before its first write and in the same order. The waiters may also have taken"
+            + " all database connections from the holder: then always take the lock before the"
+            + " transaction begins. Otherwise, set your own limit with tryRun or tryLock");
   }
 
   /** Ends a wait that has kept the other tasks of a verticle from releasing their locks. */
