@@ -40,7 +40,7 @@ final class JobText {
           success == null ? NONE : time(success.startedMillis()),
           success == null ? NONE : duration(success.durationMillis()),
           job.failures(),
-          job.missed(),
+          missed(report),
           next(report),
           job.warnings().isEmpty() ? NONE : String.join(",", job.warnings().keySet()));
       if (job.failures() > 0 && job.lastFailure() != null) {
@@ -67,13 +67,20 @@ final class JobText {
     table.row("failures in a row", job.failures());
     table.row("last period done", time(job.lastDoneMillis()));
     table.row("next period", next(report));
-    table.row("missed periods", job.missed());
+    table.row("missed periods", missed(report));
     table.row("last period missed", time(job.lastMissedMillis()));
     job.warnings().forEach((kind, text) -> table.row("warning " + kind, message(text)));
     return table.lines();
   }
 
+  private static String missed(JobReport job) {
+    return job.info().missed() + (job.isDue() ? " or more" : "");
+  }
+
   private static String next(JobReport job) {
+    if (job.isDue()) {
+      return "due since " + time(job.info().nextMillis());
+    }
     if (job.wasScheduled()) {
       return job.isPaused() ? paused(job) : time(job.info().nextMillis());
     }

@@ -2,14 +2,17 @@ package io.balsa.cli;
 
 import static io.balsa.kit.Await.await;
 import static io.balsa.kit.Await.failure;
+import static io.balsa.kit.Await.until;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.client.BalsaLock;
 import io.balsa.client.JobInfo;
+import io.balsa.client.JobOptions;
 import io.balsa.client.LockOptions;
 import io.balsa.kit.TempMember;
 import io.balsa.kit.TestJobs;
 import io.balsa.kit.TestMember;
+import io.vertx.core.Future;
 import io.vertx.core.json.JsonObject;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -87,6 +90,18 @@ class JobCommandTest {
                 "last period missed +-\n"));
     assertThat(listed(cluster.run("job", "list", "--json", "billing")))
         .isEqualTo(await(jobs.job("billing").info()));
+  }
+
+  @Test
+  void aJobWhoseNextPeriodHasBegunIsDue() {
+    JobOptions options = new JobOptions().setPeriodMillis(1_000);
+    await(member.client().job("billing", options).runIfDue(_ -> Future.succeededFuture()));
+
+    until(() -> cluster.run("job", "list").out().contains("due since "));
+
+    assertThat(cluster.run("job", "list").out()).containsPattern(" 0 or more +due since " + TIME);
+    assertThat(cluster.run("job", "list", "billing").out())
+        .containsPattern("next period +due since " + TIME + "\nmissed periods +0 or more\n");
   }
 
   @Test

@@ -109,6 +109,14 @@ public final class JobReport {
     return wasScheduled;
   }
 
+  /**
+   * Returns whether the next period has started, but no run for it has. Only a run counts the
+   * missed periods, so the count may then be too low.
+   */
+  public boolean isDue() {
+    return !isPaused() && record.matchesDoneKey(done) && record.forecast().next() <= now;
+  }
+
   /** Returns the JSON form of {@link #info}, with what an operator needs to know for a command. */
   public JsonObject toJson() {
     return info()
