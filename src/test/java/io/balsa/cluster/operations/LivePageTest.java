@@ -289,7 +289,7 @@ class LivePageTest {
     ClientPort member = cluster.members().get(1).endpoint();
     String lease = grant(member);
     member.send("PUT", "/v1/kv/edit/binary", new byte[] {8, (byte) 0x96, 1, (byte) 0xff});
-    member.put("edit/control", "\b\1a");
+    member.put("edit/control", "\b\0a");
     member.put("edit/mixed", "a\r\nb\n");
     member.send(
         "PUT",

@@ -104,6 +104,94 @@ class PageEditingTest extends PageFixture {
     assertThat(get("second").text()).isEqualTo("other typed");
   }
 
+  @Test
+  void anotherValueAtTheSameRevisionIsAConflict() {
+    FaultyProxy network = showThroughNetwork("keys?key=second");
+    browser.append("textarea", " typed");
+
+    restartEmpty(network, () -> putAtRevision3("anew"));
+
+    browser.await("This key was changed after you began to edit it.");
+    assertThat(browser.texts("[aria-label=Value]")).containsExactly("anew");
+    browser.click("Overwrite");
+    browser.await("Key second: Saved.");
+    assertThat(get("second").text()).isEqualTo("other typed");
+  }
+
+  @ParameterizedTest
+  @CsvSource({"Save, 1", "Save, 20000", "Delete, 1"})
+  void aWriteSparesAnUnseenValueAtTheSameRevision(String button, int length) {
+    String start = "x".repeat(length);
+    long revision = put("second", start + "seen");
+    FaultyProxy network = showThroughNetwork("keys?key=second");
+    browser.append("textarea", " typed");
+    stall("v3/kv/range");
+
+    restartEmpty(
+        network,
+        () -> {
+          putAtRevision3("");
+          assertThat(put("second", start + "anew")).isEqualTo(revision);
+        });
+    browser.click(button);
+
+    browser.await("Rejected: the key was changed");
+    assertThat(get("second").text()).isEqualTo(start + "anew");
+  }
+
+  @Test
+  void aSaveSparesAnUnseenLeaseAtTheSameRevision() {
+    FaultyProxy network = showThroughNetwork("keys?key=second");
+    browser.append("textarea", " typed");
+    stall("v3/kv/range");
+
+    restartEmpty(
+        network,
+        () -> {
+          put("first", "");
+          putLeased("second", "other", grant());
+        });
+    assertThat(get("second").modRevision()).isEqualTo(3);
+    browser.click("Save");
+
+    browser.await("Rejected: the key was changed");
+    assertThat(get("second").leaseId()).isNotNull();
+  }
+
+  private void putAtRevision3(String value) {
+    put("first", "");
+    assertThat(put("second", value)).isEqualTo(3);
+  }
+
+  @Test
+  void savesAValueThatFillsMostOfARequest() {
+    String value = ("x".repeat(999) + "\n").repeat(1_000);
+    put("second", value);
+    browser.click("second");
+    browser.await("1,000,000 bytes");
+
+    browser.append("textarea", "!");
+    browser.click("Save");
+
+    browser.await("Key second: Saved.");
+    assertThat(get("second").text().equals(value + "!")).isTrue();
+  }
+
+  @Test
+  void showsInvisibleCharactersAndSavesThemUnchanged() {
+    String value = "a\u202eb\u200bc\u001bd\u2028e\u0085f\u00a0g\\u200b";
+    String shown = "a\\u202eb\\u200bc\\u001bd\\u2028e\\u0085f\u00a0g\\u200b";
+    put("second", value);
+    browser.click("second");
+    browser.await(shown);
+
+    browser.append("textarea", "!");
+    browser.click("Save");
+
+    browser.await("- " + shown + "\n+ " + shown + "!");
+    assertThat(get("second").text()).isEqualTo(value + "!");
+  }
+
   @ParameterizedTest
   @ValueSource(strings = {"Discard my edit", "Save"})
   void theFocusStaysInTheEditorWhenAButtonGoes(String button) {

@@ -83,6 +83,16 @@ abstract class PageFixture {
     network.heal();
   }
 
+  /** Makes the page's further requests wait forever if their path starts with this text. */
+  static void stall(String path) {
+    browser.script(
+        """
+        const [real, start] = [fetch, arguments[0]];
+        window.fetch = (path, options) => path.startsWith(start) ? new Promise(() => {}) : real(path, options);
+        """,
+        path);
+  }
+
   long put(String key, String value) {
     return await(member.client().put(key, value)).revision();
   }

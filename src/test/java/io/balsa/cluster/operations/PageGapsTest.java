@@ -3,12 +3,16 @@ package io.balsa.cluster.operations;
 import static io.balsa.kit.Await.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.balsa.client.JobOptions;
+import io.balsa.client.Routine;
 import io.balsa.kit.Await;
 import io.balsa.kit.FaultyProxy;
 import io.balsa.kit.Http;
+import io.balsa.kit.TestJobs;
 import io.balsa.kit.TestMember;
 import io.balsa.kit.TestUsers;
 import io.balsa.kit.TimeLimits;
+import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
 import java.time.Duration;
 import java.util.List;
@@ -165,6 +169,18 @@ class PageGapsTest extends PageFixture {
   }
 
   @Test
+  void aWatchEndsWhenItsLastPutHasAnotherValue() {
+    FaultyProxy network = showThroughNetwork("watch?prefix=a/");
+    browser.await("Received all changes");
+    put("a/1", "seen");
+    browser.await("seen");
+
+    restartEmpty(network, () -> put("a/1", "anew"));
+
+    browser.await("Its data was erased or replaced.");
+  }
+
+  @Test
   void aWatchResumesAfterItsLastPutWasCompacted() {
     FaultyProxy network = showThroughNetwork("watch?prefix=a/");
     browser.await("Received all changes");
@@ -209,7 +225,124 @@ class PageGapsTest extends PageFixture {
     put("config", "five");
     browser.awaitField("textarea", "five");
 
+    browser.await("The newest version is 5.");
     assertThat(browser.text()).contains("- one\n+ three");
+
+    times(50, _ -> member.client().put("config", "later"));
+    browser.await("The newest version is 55.");
+    assertThat(browser.text()).contains("- one\n+ three");
+  }
+
+  @Test
+  void aHistoryFollowsItsKeyWhileItHasTheFocus() {
+    List.of("one", "two").forEach(value -> put("config", value));
+    show("keys?key=config");
+    browser.await("- one\n+ two");
+    browser.script("document.querySelector('select').focus()");
+
+    put("config", "three");
+
+    browser.await("- two\n+ three");
+    assertThat(browser.focused().getTagName()).isEqualTo("select");
+    assertThat(browser.texts("option:checked"))
+        .containsExactly("version 2, revision 3", "version 3, revision 4");
+  }
+
+  @Test
+  void aHistoryFollowsAnotherValueAtTheSameRevision() {
+    List.of("one", "two").forEach(value -> put("config", value));
+    FaultyProxy network = showThroughNetwork("keys?key=config");
+    browser.await("- one\n+ two");
+    browser.script( // The page reads nothing during the restart, like a hidden tab.
+        """
+        const real = fetch;
+        const gate = new Promise(open => { window.openGate = open; });
+        window.fetch = (path, options) => gate.then(() => real(path, options));
+        """);
+
+    restartEmpty(network, () -> List.of("uno", "dos").forEach(value -> put("config", value)));
+    browser.script("openGate()");
+
+    browser.await("- uno\n+ dos");
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "leases, None., /v1/locks",
+    "keys, 1 key, /v1/kv",
+    "keys?key=config, 5 bytes, /v3/kv/range",
+    "cluster, Memory budget, /v1/members",
+    "cluster, Next period, /v1/jobs"
+  })
+  void aViewSaysHowOldItIsDuringASlowRead(String view, String text, String slow) {
+    put("config", "value");
+    new TestJobs(member.client()).succeed("billing");
+    show(view);
+    browser.await(text);
+
+    proxy.holdReads(uri -> uri.startsWith(slow));
+    int labels = view.contains("key=") ? 2 : 1; // The list of keys waits too.
+    browser.await("the age is shown", () -> browser.texts(".age:not(:empty)").size() >= labels);
+    assertThat(browser.text()).containsPattern("As of .*\\d\\d:\\d\\d:\\d\\d");
+    proxy.releaseReads();
+
+    browser.await("the view is current", () -> !browser.text().contains("As of "));
+  }
+
+  @Test
+  void aJobThatNobodyRunsAnyMoreIsDue() {
+    Routine routine =
+        member
+            .client()
+            .job("billing", new JobOptions().setPeriodMillis(1_000))
+            .schedule(_ -> Future.succeededFuture());
+    show("cluster");
+    browser.await("attempt 1");
+
+    await(routine.close());
+
+    browser.await("due since ");
+    assertThat(browser.texts("[data-title='Missed periods']").getFirst()).endsWith(" or more");
+  }
+
+  @Test
+  void theHeadlineIsGreenOnlyOnceTheJobsAreKnown() {
+    new TestJobs(member.client()).succeed("billing");
+    proxy.holdReads(uri -> uri.startsWith("/v1/jobs"));
+    show("cluster");
+
+    browser.await("The only member is up");
+    assertThat(browser.texts("h1.good")).isEmpty();
+    assertThat(browser.text()).contains("the jobs' warnings are not known");
+    proxy.releaseReads();
+
+    browser.await("green", () -> browser.texts("h1.good").equals(List.of("The only member is up")));
+    assertThat(browser.text()).doesNotContain("due since", "or more");
+  }
+
+  @Test
+  void invisibleCharactersAreEscapedInEveryView() {
+    String value = "a\u202eb\u200bc\u001bd";
+    String shown = "a\\u202eb\\u200bc\\u001bd";
+    member.stop();
+    start(TestMember.options(directory.resolve("read-only")));
+    show("watch?prefix=");
+    browser.await("Received all changes");
+    put("balsa/lock/nightly/1", value);
+    put(value + "/key", value);
+    browser.await(shown + "/key");
+    assertThat(browser.texts("[data-title=Value]")).containsExactly(shown, shown);
+
+    browser.click("Leases and locks");
+    browser.await("nightly");
+    assertThat(browser.texts("[data-title='Held by']")).containsExactly(shown);
+
+    browser.click("Keys");
+    browser.click(shown + "/");
+    browser.click("key");
+    browser.await("Created at revision");
+    assertThat(browser.texts("[aria-label=Value]")).containsExactly(shown);
+    assertThat(browser.text()).contains("All keys › " + shown + "/");
   }
 
   @ParameterizedTest
@@ -240,6 +373,7 @@ class PageGapsTest extends PageFixture {
     network.heal();
     browser.await("The only member is up");
     assertThat(browser.texts(".jobs p")).isEqualTo(denial);
+    assertThat(browser.texts("h1.good")).isEmpty();
   }
 
   @Test

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.balsa.client.LockOptions;
 import io.balsa.client.Routine;
 import io.balsa.kit.Await;
+import io.balsa.kit.FaultyProxy;
 import io.balsa.kit.TestUsers;
 import io.vertx.core.Promise;
 import java.time.Duration;
@@ -49,6 +50,80 @@ class PageLocksTest extends PageFixture {
     browser.await("The first 200 of 210 leases");
     browser.await("Break");
     assertThat(browser.texts(NAMES)).hasSize(210);
+  }
+
+  @Test
+  void locksDoNotWaitForTheKeysOfLeases() {
+    for (int i = 0; i < 200; i++) {
+      grant();
+    }
+    FaultyProxy network = FaultyProxy.start(vertx, member.port());
+    network.delay(40);
+    browser.go(network.url() + "/#/leases");
+    browser.await("200 leases");
+    browser.script("performance.clearResourceTimings()");
+
+    put("balsa/lock/nightly/1", "web-1");
+    browser.await("web-1");
+    put("balsa/lock/nightly/2", "web-2");
+    browser.await("web-2");
+
+    String count =
+        "return performance.getEntriesByType('resource').filter(each => each.name.includes('/v1/leases/')).length";
+    assertThat((Long) browser.script(count)).as("leases that were read meanwhile").isLessThan(150);
+  }
+
+  @Test
+  void saysHowOldTheKeysOfLeasesAre() {
+    putLeased("leased", "", grant());
+    show("leases");
+    browser.await("leased");
+
+    proxy.holdReads(uri -> uri.startsWith("/v1/leases/"));
+    browser.await("Keys as of ");
+    proxy.releaseReads();
+
+    browser.await("the keys are current", () -> !browser.text().contains("Keys as of "));
+  }
+
+  @Test
+  void aLateBreakSaysThatTheHolderHasChanged() {
+    put("balsa/lock/nightly/1", "web-1");
+    put("balsa/lock/nightly/2", "web-2");
+    show("leases");
+    browser.await("Break");
+    stall("v1/lo");
+
+    await(member.client().delete("balsa/lock/nightly/1"));
+    browser.click("Break");
+
+    browser.await("The lock nightly: Rejected: the holder has changed");
+    assertThat(get("balsa/lock/nightly/2")).isNotNull();
+  }
+
+  @Test
+  void aBreakSparesAnotherHolderWithTheSameKeyAndToken() {
+    put("balsa/lock/nightly/1", "web-1");
+    FaultyProxy network = showThroughNetwork("leases");
+    browser.await("Break");
+    stall("v1/lo");
+
+    restartEmpty(network, () -> put("balsa/lock/nightly/1", "web-2"));
+    browser.click("Break");
+
+    browser.await("Rejected: the holder has changed");
+    assertThat(get("balsa/lock/nightly/1")).isNotNull();
+  }
+
+  @Test
+  void breaksALockWhoseValueIsListedOnlyInPart() {
+    put("balsa/lock/nightly/1", "€".repeat(1_000));
+    show("leases");
+
+    browser.click("Break");
+
+    browser.await("Taken from ");
+    assertThat(get("balsa/lock/nightly/1")).isNull();
   }
 
   @Test

@@ -77,6 +77,63 @@ class PageNavigationTest extends PageFixture {
   }
 
   @Test
+  void aWatchGoesOnAfterAVisitToAnotherView() {
+    show("watch?prefix=a/");
+    browser.await("Received all changes");
+    put("a/1", "before");
+    browser.await("before");
+    browser.click("Keys");
+    browser.await("1 folder");
+    put("a/2", "between");
+
+    browser.back();
+
+    browser.await("Watching since revision 1. Received all changes up to revision 3.");
+    browser.click("Keys");
+    browser.await("1 folder");
+    browser.click("Watch");
+    browser.await("Watching since revision 1. Received all changes up to revision 3.");
+    assertThat(browser.texts("[data-title=Value]")).containsExactly("between", "before");
+  }
+
+  @Test
+  void aStoppedWatchStaysStoppedAndKeepsItsRows() {
+    show("watch?prefix=a/");
+    browser.await("Received all changes");
+    put("a/1", "before");
+    browser.await("before");
+    browser.click("Stop");
+    browser.click("Keys");
+    browser.await("1 folder");
+
+    browser.back();
+
+    browser.await("Not watching.");
+    assertThat(browser.texts("[data-title=Value]")).containsExactly("before");
+  }
+
+  @Test
+  void aLongValueInAWatchIsCutBetweenCharactersAndCanBeUnfolded() {
+    String start = "x".repeat(157);
+    String value = start + "👩‍💻" + "y".repeat(40);
+    show("watch?prefix=a/");
+    browser.await("Received all changes");
+    put("a/1", value);
+    put("a/2", "z".repeat(20_001));
+    browser.await("up to revision 3.");
+
+    browser.click(start + "…");
+    browser.click("z".repeat(160) + "…");
+
+    browser.await(value);
+    browser.await("The rest is too long to keep here.");
+    assertThat(browser.barriers()).isEmpty();
+    assertThat(browser.overflowing()).isEmpty();
+    browser.resize(390, 800);
+    assertThat(browser.overflowing()).isEmpty();
+  }
+
+  @Test
   void anUnknownRouteShowsTheCluster() {
     show("constructor");
 

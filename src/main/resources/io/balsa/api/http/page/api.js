@@ -1,9 +1,9 @@
 const TOKEN = `balsa-token ${location.pathname}`; // A proxy may serve several clusters at one origin.
 const UTF8 = new TextDecoder("utf-8", { fatal: true, ignoreBOM: true });
-const CONTROL = /[\0-\x08\x0b\x0c\x0e-\x1f\x7f]/; // All control characters but tab and line ends.
 const ANSWER_MILLIS = 20_000;
 const ALIVE_MILLIS = 2000;
 const PAGES_MAX = 16;
+const COMPARED_BYTES_MAX = 16 << 10; // A request has room for this much beside the largest value.
 const OWN_PAGE = { "Balsa-Page": "1" }; // Proves the origin to a member behind a proxy that rewrites Host.
 const PROXY_FAILURES = [502, 503, 504];
 const OUT_OF_RANGE = 11; // The gRPC code with which etcd's gateway refuses a compacted revision.
@@ -106,13 +106,12 @@ function post(request, signal) {
 export async function readPages(path, parameters, field, signal) {
   const all = [];
   let pages = 0;
-  let after = null;
+  let page = {};
   do {
-    const page = await askCluster(`${path}?${new URLSearchParams({ ...parameters, ...(after && { after }) })}`, { signal });
+    page = await askCluster(`${path}?${new URLSearchParams({ ...parameters, ...(page.next && { after: page.next }) })}`, { signal });
     all.push(...page[field]);
-    after = page.next;
-  } while (++pages < PAGES_MAX && after);
-  return { all, pages, isComplete: !after };
+  } while (++pages < PAGES_MAX && page.next);
+  return { all, pages, isComplete: !page.next, nowMillis: page.nowMillis };
 }
 
 /** The revision at which to read a prefix. If it cannot be read, this says why in more words than range. */
@@ -149,23 +148,40 @@ export function unlessCompacted(reading) {
   return reading.catch((problem) => (problem.kind === OUT_OF_RANGE ? null : Promise.reject(problem)));
 }
 
+/** Whether two reads found a key in the same state. The revision alone cannot tell: an erased store uses its revisions again. */
+export function isSame(item, other) {
+  return item?.modRevision === other?.modRevision && item?.lease === other?.lease
+    && item?.value.length === other?.value.length && (!item || item.value.every((byte, i) => byte === other.value[i]));
+}
+
 /**
- * Writes a key if it still has this mod revision, which is 0 for a key that does not exist.
+ * Writes a key if it is still as the user has seen it, and keeps its lease.
  *
- * @returns the key's new mod revision
+ * @param seen the key as it was read; null if it must not exist
+ * @returns the key as it was written
  */
-export function put(key, modRevision, text, lease) {
-  const conflict = modRevision === 0 ? "the key exists" : "the key was changed or deleted after you opened it";
-  return writeIf(key, "modRevision", modRevision, conflict, { put: { keyBase64: base64(key), valueBase64: base64(utf8(text)), lease } });
+export async function put(key, seen, text) {
+  const conflict = seen ? "the key was changed or deleted after you opened it" : "the key exists";
+  const [value, lease] = [utf8(text), seen?.lease];
+  const operation = { put: { keyBase64: base64(key), valueBase64: base64(value), lease } };
+  if (seen?.value.length > COMPARED_BYTES_MAX) { // Both values may not fit in one request, so the old one is compared just before.
+    await writeIf(key, seen, conflict, []);
+    return { value, lease, modRevision: await writeIf(key, { ...seen, value: null }, conflict, [operation]) };
+  }
+  return { value, lease, modRevision: await writeIf(key, seen ?? { modRevision: 0 }, conflict, [operation]) };
 }
 
-/** Deletes a key if its "modRevision" or "createRevision", the target, still has this value. */
-export function remove(key, target, revision) {
-  return writeIf(key, target, revision, "the key was changed or deleted meanwhile", { delete: { keyBase64: base64(key) } });
+/** Deletes a key if it still has the lease that was seen, and whichever revisions and value are given. */
+export function remove(key, seen, conflict) {
+  return writeIf(key, seen, conflict, [{ delete: { keyBase64: base64(key) } }]);
 }
 
-async function writeIf(key, target, value, conflict, operation) {
-  const answer = await ask("v1/txn", post({ compare: [{ keyBase64: base64(key), target, op: "=", value }], then: [operation] }));
+async function writeIf(key, { modRevision, createRevision, lease = "0", value }, conflict, then) {
+  const compare = Object.entries({ modRevision, createRevision, lease }).filter(([, wanted]) => wanted !== undefined)
+    .map(([target, wanted]) => ({ target, value: wanted }))
+    .concat(value ? { target: "value", valueBase64: base64(value) } : [])
+    .map((condition) => ({ keyBase64: base64(key), op: "=", ...condition }));
+  const answer = await ask("v1/txn", post({ compare, then }));
   if (!answer.succeeded) {
     throw new Problem(412, "precondition-failed", conflict, true);
   }
@@ -201,11 +217,10 @@ export function fromBase64(text) {
   return Uint8Array.from(atob(text), (each) => each.charCodeAt(0));
 }
 
-/** The text in these bytes; null if they are not UTF-8, or hold control characters. */
+/** The text in these bytes; null if they are not UTF-8, or hold a zero byte, as binary numbers do. */
 export function asText(value) {
   try {
-    const text = UTF8.decode(value);
-    return CONTROL.test(text) ? null : text;
+    return value.includes(0) ? null : UTF8.decode(value);
   } catch {
     return null;
   }

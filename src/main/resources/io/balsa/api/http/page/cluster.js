@@ -6,6 +6,7 @@ import { findings, linkableMembers, readCluster, stateOf, tolerance, troubles } 
 import { Jobs } from "./jobs.js";
 import { GoneLearners, mode, Steps } from "./managed.js";
 import { nodesCard } from "./nodes.js";
+import { labelAge } from "./outcomes.js";
 import { update } from "./update.js";
 
 const POLL_MILLIS = 1000;
@@ -30,6 +31,7 @@ export function show({ view, signal, report }) {
   charts.view.append(element("div", { class: "card" }, element("h2", {}, "Elections and changes"), changes.view));
   members.append(element("h2", {}, "Members"), memberRows, gone.view);
   view.append(title, about, advice, figures, members, steps.view, jobs.view, machines, nodesCard(signal), chartsTitle, charts.view, memory);
+  const setReadAt = labelAge(view, signal);
 
   repeat(POLL_MILLIS, signal, async () => {
     try {
@@ -41,6 +43,7 @@ export function show({ view, signal, report }) {
       }
       const history = await askMember(`v1/history?after=${charts.last}`, { signal });
       last = { cluster, date: new Date() };
+      setReadAt(Date.now());
       showCluster(cluster);
       changes.update(cluster, history);
       charts.add(history);
@@ -90,6 +93,7 @@ export function show({ view, signal, report }) {
     [about, figures, memberRows, memory].forEach((each) => each.replaceChildren());
     [members, steps.view, machines].forEach((each) => { each.hidden = true; });
     jobs.update(false);
+    setReadAt(null);
   }
 
   function showFailure(problem) {
@@ -102,7 +106,7 @@ export function show({ view, signal, report }) {
 
   function headline(wrong, otherwise, ofJobs = [], notes = []) {
     update(title, [wrong.join(" · ") || otherwise, ...ofJobs, ...notes].join(" · "));
-    title.className = wrong.length + ofJobs.length > 0 ? "bad" : "good";
+    title.className = wrong.length + ofJobs.length > 0 ? "bad" : jobs.areAllKnown ? "good" : "";
     document.title = [...wrong, ...ofJobs, "Balsa"].join(" · ");
   }
 

@@ -1,11 +1,11 @@
-import { asText, put, remove, textOf } from "./api.js";
-import { element, note, shortened } from "./elements.js";
+import { asText, isSame, put, remove, textOf } from "./api.js";
+import { element, note, plain, shortened } from "./elements.js";
 import { attempt, guardUnload } from "./outcomes.js";
 import { update } from "./update.js";
 
 /**
  * The edits by key. They outlive the editor, so that no navigation, refusal or login loses text.
- * A draft has the typed `text`, the `stored` text, and the mod `revision` and `lease` that it is based on.
+ * A draft has the typed `text`, the `stored` text, and the key as it was `seen` when the edit began.
  */
 const drafts = new Map();
 
@@ -18,7 +18,7 @@ export function unsavedKeys() {
 }
 
 export function storedValue(item) {
-  return element("pre", { tabindex: "0", role: "region", "aria-label": "Value" }, textOf(item.value));
+  return element("pre", { tabindex: "0", role: "region", "aria-label": "Value" }, plain(textOf(item.value)));
 }
 
 /**
@@ -29,21 +29,20 @@ export function storedValue(item) {
  */
 export function editor(key, item) {
   const subject = `Key ${shortened(textOf(key))}`;
-  const revision = item?.modRevision ?? 0;
   const text = item && asText(item.value);
   const [lineEnd = "\n", ...otherEnds] = new Set(text?.match(/\r\n|\r|\n/g));
   const stored = text === null || otherEnds.length > 0 ? null : text.replaceAll(lineEnd, "\n"); // Null if not editable.
-  const base = { stored, revision, lease: item?.lease };
+  const base = { stored, seen: item };
   const draft = draftOf(key, base);
   // While a save is under way, the other revision may be its own. After a save, the draft is ahead of the item.
-  const hasConflict = () => !draft.isSaving && !draft.isAhead && revision !== draft.revision;
-  const leaseWarning = () => (draft.lease && !base.lease
-    ? ` The key no longer has its lease ${draft.lease}, so overwriting makes it permanent.` : "");
+  const hasConflict = () => !draft.isSaving && !draft.isAhead && !isSame(item, draft.seen);
+  const leaseWarning = () => (draft.seen?.lease && !item?.lease
+    ? ` The key no longer has its lease ${draft.seen.lease}, so overwriting makes it permanent.` : "");
   const redraw = (form) => update(form, ...fields());
 
   function fields() {
-    const deleteButton = item && button("Delete", () =>
-      confirm(`Delete ${textOf(key)}?`) && attempt(subject, "Deleted.", remove(key, "modRevision", revision)));
+    const deleteButton = item && button("Delete", () => confirm(`Delete ${plain(textOf(key))}?`)
+      && attempt(subject, "Deleted.", remove(key, item, "the key was changed or deleted meanwhile")));
     if (draft.text === null) {
       const reason = text === null ? "is not text" : "has mixed line endings";
       return item ? [storedValue(item), note(`This value ${reason}, so it cannot be edited here.`), deleteButton] : [];
@@ -51,8 +50,12 @@ export function editor(key, item) {
     const conflict = item ? "This key was changed after you began to edit it. Its stored value is shown above your text."
       : "This key was deleted after you began to edit it. Your text is kept below.";
     return [
-      hasConflict() ? element("div", {}, element("p", { class: "bad" }, conflict + leaseWarning()), item && storedValue(item)) : null,
+      hasConflict() ? element("div", { "data-key": "conflict" }, element("p", { class: "bad" }, conflict + leaseWarning()), item && storedValue(item)) : null,
       Object.assign(element("textarea", { "aria-label": "New value", spellcheck: "false" }), { value: draft.text }),
+      // The text area holds the characters themselves: escapes there could not be told from a typed backslash.
+      plain(draft.text) === draft.text ? null : element("div", {},
+        note("This text has invisible characters. They are saved as they are, and shown here as escapes:"),
+        element("pre", { tabindex: "0", role: "region", "aria-label": "New value with escapes" }, plain(draft.text))),
       element("button", { class: "main", disabled: draft.isSaving || !isUnsaved(draft) }, hasConflict() ? "Overwrite" : "Save"),
       deleteButton,
       isUnsaved(draft) && !draft.isSaving ? button("Discard my edit", ({ target }) => {
@@ -67,8 +70,8 @@ export function editor(key, item) {
       return;
     }
     const sent = draft.text;
-    const write = put(key, hasConflict() ? revision : draft.revision, sent.replaceAll("\n", lineEnd), base.lease)
-      .then((written) => Object.assign(draft, base, { stored: sent, revision: written, isAhead: true }))
+    const write = put(key, hasConflict() ? item : draft.seen, sent.replaceAll("\n", lineEnd))
+      .then((written) => Object.assign(draft, { stored: sent, seen: written, isAhead: true }))
       .finally(() => {
         draft.isSaving = false;
         redraw(form);

@@ -1,6 +1,8 @@
 const UNITS = ["B", "KiB", "MiB", "GiB", "TiB"];
 const SHORT_CHARACTERS = 160;
+const UNFOLDED_CHARACTERS = 20_000;
 const LINES_MAX = 5;
+const GRAPHEMES = new Intl.Segmenter();
 const INVISIBLE = /(?![\t\n\r\u200c\u200d])[\p{Cc}\p{Cf}\p{Zl}\p{Zp}]/gu;
 
 /** Makes an element. Children are elements or text; nothing here reads markup. */
@@ -90,10 +92,20 @@ export function plain(text) {
   return text.replace(INVISIBLE, (each) => `\\u${each.codePointAt(0).toString(16).padStart(4, "0")}`);
 }
 
-/** The beginning of users' text, for a list or a table. */
+/** The beginning of users' text, for a list or a table. It never ends inside a character, such as an emoji. */
 export function shortened(text, charactersMax = SHORT_CHARACTERS) {
   const whole = String(text);
-  return plain(whole.slice(0, charactersMax)) + (whole.length > charactersMax ? "…" : "");
+  return whole.length <= charactersMax ? plain(whole)
+    : `${plain(whole.slice(0, GRAPHEMES.segment(whole.slice(0, charactersMax + 2)).containing(charactersMax).index))}…`;
+}
+
+/** Users' text for a table. If it is long, its beginning is shown, and the rest can be unfolded. */
+export function folded(text, className) {
+  return text.length <= SHORT_CHARACTERS ? element("code", { class: className }, plain(text))
+    : element("details", { class: className },
+      element("summary", {}, element("code", {}, shortened(text))),
+      element("pre", { tabindex: "0" }, shortened(text, UNFOLDED_CHARACTERS)),
+      text.length > UNFOLDED_CHARACTERS ? note("The rest is too long to keep here. The Keys view shows whole values.") : null);
 }
 
 /** Ends a message with a full stop, unless it has an end already. */

@@ -1,7 +1,7 @@
 import { readPages } from "./api.js";
 import { counted, duration, element, moment, note, number, shortened, table, timeline } from "./elements.js";
 import { actionButtons } from "./job-actions.js";
-import { onRefresh } from "./outcomes.js";
+import { labelAge, onRefresh } from "./outcomes.js";
 import { RowAnchor } from "./row-anchor.js";
 import { writes } from "./settings.js";
 import { update } from "./update.js";
@@ -22,6 +22,8 @@ export class Jobs {
     this.past = element("div");
     const zone = note(`Times are in your time zone, ${Intl.DateTimeFormat().resolvedOptions().timeZone}. Times that end in Z are in UTC.`);
     this.view = element("div", { class: "card jobs", hidden: true }, element("h2", {}, "Jobs"), this.content, zone, this.past);
+    this.setReadAt = labelAge(this.view, signal);
+    this.areAllKnown = false; // Whether the warnings of all jobs are known.
     this.known = new Map(); // The jobs of the last answer, by name.
     this.events = [];
     this.warned = 0;
@@ -39,7 +41,10 @@ export class Jobs {
 
   /** For the headline. A pause is no trouble, but must not be forgotten. */
   notes() {
-    return this.paused === 0 ? [] : [`${counted(this.paused, "job")} ${this.paused === 1 ? "is" : "are"} paused`];
+    return [
+      ...this.paused === 0 ? [] : [`${counted(this.paused, "job")} ${this.paused === 1 ? "is" : "are"} paused`],
+      ...this.areAllKnown || !this.hasLeader ? [] : ["the jobs' warnings are not known"],
+    ];
   }
 
   /** Reads the jobs if that is due. Without a leader, or after a denial, it does not try: each refusal would count as a failed request. */
@@ -55,10 +60,10 @@ export class Jobs {
     this.dueAt = Infinity;
     let pause = IDLE_POLL_MILLIS;
     try {
-      const { all, pages, isComplete } = await readPages("v1/jobs", {}, "jobs", this.signal);
+      const { all, pages, isComplete, nowMillis } = await readPages("v1/jobs", {}, "jobs", this.signal);
       pause = all.length === 0 ? IDLE_POLL_MILLIS : pages * POLL_MILLIS;
       if (this.hasLeader) {
-        this.show(all, isComplete);
+        this.show(all, isComplete, nowMillis);
       }
     } catch (problem) {
       this.isDenied = problem.status === 403;
@@ -72,10 +77,14 @@ export class Jobs {
   showUnknown(reason) {
     this.warned = 0;
     this.paused = 0;
+    this.areAllKnown = false;
+    this.setReadAt(null);
     this.replace(note(`The jobs cannot be read: ${reason}`));
   }
 
-  show(jobs, isComplete) {
+  show(jobs, isComplete, nowMillis) {
+    this.areAllKnown = isComplete;
+    this.setReadAt(Date.now());
     for (const job of jobs.filter(({ name }) => this.known.has(name))) {
       eventsOf(this.known.get(job.name), job, this.lastEvent(job.name)).forEach((event) => this.add(job.name, event));
     }
@@ -91,7 +100,7 @@ export class Jobs {
     this.view.hidden = jobs.length === 0;
     this.replace(
       this.warned > 0 ? warningList(shown) : null,
-      jobTable(shown),
+      jobTable(shown, nowMillis),
       shown.length < jobs.length || !isComplete ? note(scope) : null);
   }
 
@@ -171,7 +180,9 @@ function warningList(jobs) {
       element("strong", { class: "bad" }, `Warning ${name}, job ${nameOf(job.name)}`), shortened(text, MESSAGE_CHARACTERS)))));
 }
 
-function jobTable(jobs) {
+/** Only a run moves the next period on and counts the missed ones, so both stand still while a job is due. */
+function jobTable(jobs, nowMillis) {
+  const isDue = (job) => !job.paused && job.nextMillis !== null && job.nextMillis <= nowMillis;
   const titles = ["Name", "State", "Last success", "Last failure", "Failures in a row", "Missed periods", "Next period"];
   return table("Jobs", writes ? [...titles, "Actions"] : titles, jobs.map((job) => [
     element("strong", { class: "name" }, nameOf(job.name)),
@@ -180,8 +191,9 @@ function jobTable(jobs) {
       : job.lastDoneMillis === null ? "–" : `the period of ${at(job.lastDoneMillis)}`,
     job.lastFailure ? failureCell(job) : "–",
     job.failures,
-    job.missed,
-    element("span", { class: "whole" }, job.nextMillis === null || job.paused ? "–" : at(job.nextMillis)),
+    isDue(job) ? `${number(job.missed)} or more` : job.missed,
+    element("span", {}, isDue(job) ? "due since " : "",
+      element("span", { class: "whole" }, job.nextMillis === null || job.paused ? "–" : at(job.nextMillis))),
     ...(writes ? [actionButtons(nameOf(job.name), job)] : []),
   ]), jobs.map((job) => job.name));
 }

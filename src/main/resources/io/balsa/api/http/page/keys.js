@@ -1,6 +1,6 @@
 import { asText, hex, put, textOf, utf8 } from "./api.js";
 import { unsavedKeys } from "./editor.js";
-import { counted, element, field, number, shortened } from "./elements.js";
+import { counted, element, field, number, plain, shortened } from "./elements.js";
 import { children, descendants, foldersOf } from "./listing.js";
 import { attempt, guardUnload, keepCurrent } from "./outcomes.js";
 import { writes } from "./settings.js";
@@ -29,6 +29,7 @@ export function show({ view, signal, report, query }) {
   const next = element("button", { type: "button", onclick: () => turn(() => starts.push(nextStart)) }, "Next");
   const pager = element("div", { class: "pager", hidden: true }, previous, next);
   const hint = element("p", { class: "quiet hint" }, "The arrow keys move through the list.");
+  const card = element("div", { class: "card" }, path(folders), found, list, hint, pager);
   const value = new ValueCard(bytesIn(query, "key"), signal);
   newKey.elements.key.defaultValue = asText(prefix) ?? "";
   newKey.addEventListener("added", ({ detail }) => open(detail), { signal });
@@ -37,9 +38,9 @@ export function show({ view, signal, report, query }) {
     searchForm(),
     ...(writes ? [newKey] : []),
     unsaved,
-    element("div", { class: "split" }, element("div", { class: "card" }, path(folders), found, list, hint, pager), value.view),
+    element("div", { class: "split" }, card, value.view),
   );
-  const readAgain = keepCurrent(signal, readPage, (problem) => {
+  const readAgain = keepCurrent(card, signal, readPage, (problem) => {
     update(found, "The keys could not be read.");
     report(problem);
   });
@@ -159,7 +160,7 @@ function newKeyForm() {
       event.preventDefault();
       add.disabled = true;
       const [key, text] = [name.value, value.value];
-      if (!await attempt(`Key ${shortened(key)}`, "Added.", put(utf8(key), 0, text))) {
+      if (!await attempt(`Key ${shortened(key)}`, "Added.", put(utf8(key), null, text))) {
         add.disabled = false;
       } else if (name.value === key && value.value === text) {
         form.reset();
@@ -175,7 +176,7 @@ function newKeyForm() {
 function path(folders) {
   return element("p", {}, element("a", { href: "#/keys" }, "All keys"), ...folders.flatMap((folder, i) => [
     " › ",
-    element("a", { href: address({ prefix: folder }) }, element("code", {}, textOf(folder.slice(folders[i - 1]?.length)))),
+    element("a", { href: address({ prefix: folder }) }, element("code", {}, plain(textOf(folder.slice(folders[i - 1]?.length))))),
   ]));
 }
 

@@ -1,7 +1,7 @@
 import { askCluster, fromBase64, readPages, textOf } from "./api.js";
 import { counted, element, lines, note, table } from "./elements.js";
 import { LOCK_KINDS, lockList } from "./locks.js";
-import { keepCurrent } from "./outcomes.js";
+import { keepCurrent, labelAge } from "./outcomes.js";
 import { partitionList } from "./partitions.js";
 import { RowAnchor } from "./row-anchor.js";
 import { update } from "./update.js";
@@ -14,14 +14,20 @@ export function show({ view, signal, report }) {
   const card = (title, content) => element("div", { class: "card" }, element("h2", {}, title), content);
   const anchor = new RowAnchor(locks, signal);
   const denials = new Map(); // The lists that this user may not read. Each refusal would count as a failed request.
+  const leaseCard = card("Leases", leases);
+  const setKeysReadAt = labelAge(leaseCard, signal, "Keys as of");
+  const details = new Map(); // By lease: its `keys`, null if it has ended or may not be read, and `readAt`.
+  let allLeases = [];
+  let keysProblem = null;
+  let readingKeys = null;
   view.append(
     element("h1", {}, "Leases and locks"),
     card("Locks and elections", locks),
     card("Partitions", partitions),
-    card("Leases", leases),
+    leaseCard,
   );
 
-  const readLists = keepCurrent(signal, async (mine) => {
+  const readLists = keepCurrent(view, signal, async (mine) => {
     const listed = await askCluster("v1/leases", { signal: mine }); // Alone, so that only one read waits if the quorum is gone.
     const [owners, ...kinds] = await Promise.all([
       readList("partitions", "v1/partitions", {}, "names", mine),
@@ -31,10 +37,37 @@ export function show({ view, signal, report }) {
     update(locks, ...lockList(kinds, listed.leases));
     anchor.restore();
     update(partitions, ...partitionList(owners));
-    update(leases, ...await leaseList(listed.leases, mine));
+    allLeases = listed.leases;
+    showLeases();
+    readingKeys ??= readKeys().catch((problem) => problem).then((problem) => {
+      [keysProblem, readingKeys] = [problem, null];
+      showLeases();
+    });
     report(null);
   }, report, 0);
   readLists();
+
+  /** Each lease takes a request. They are sent one at a time, and nothing waits for them, so that the locks stay current. */
+  async function readKeys() {
+    const ids = allLeases.slice(0, LEASES_MAX).map(({ id }) => id);
+    details.forEach((_, id) => ids.includes(id) || details.delete(id));
+    for (const id of ids) {
+      const lease = await askCluster(`v1/leases/${id}`, { signal }).catch(skipIfHidden);
+      const keys = lease && [...lease.keys, ...(lease.keysBase64 ?? []).map((key) => textOf(fromBase64(key)))];
+      details.set(id, { keys, readAt: Date.now() });
+    }
+  }
+
+  function showLeases() {
+    const shown = allLeases.slice(0, LEASES_MAX).map((lease) => ({ ...lease, ...details.get(lease.id) })).filter(({ keys }) => keys !== null);
+    const rows = shown.map(({ id, remainingSeconds, ttlSeconds, keys }) => [
+      element("code", { class: "name whole" }, id), remainingSeconds, ttlSeconds, !keys ? "Reading…" : keys.length === 0 ? "none" : lines(keys)]);
+    setKeysReadAt(Math.min(...shown.map(({ readAt }) => readAt ?? Infinity)));
+    update(leases,
+      note(allLeases.length > LEASES_MAX ? `The first ${LEASES_MAX} of ` : "", counted(allLeases.length, "lease")),
+      keysProblem && note(`Their keys cannot be read: ${keysProblem.message}`),
+      rows.length === 0 ? null : table("Leases", ["Lease", "Seconds left", "TTL", "Keys"], rows));
+  }
 
   /** Returns `all` the elements that could be read, and a `gap` that explains why others are missing. */
   async function readList(noun, path, parameters, field, mine) {
@@ -51,18 +84,6 @@ export function show({ view, signal, report }) {
       return { all: [], gap: note(`The ${noun} cannot be read: ${problem.message}`) };
     }
   }
-}
-
-async function leaseList(all, signal) {
-  const read = await Promise.all(all.slice(0, LEASES_MAX).map(({ id }) => askCluster(`v1/leases/${id}`, { signal }).catch(skipIfHidden)));
-  const rows = read.filter(Boolean).map((lease) => {
-    const keys = [...lease.keys, ...(lease.keysBase64 ?? []).map((key) => textOf(fromBase64(key)))];
-    return [element("code", { class: "name whole" }, lease.id), lease.remainingSeconds, lease.ttlSeconds, keys.length === 0 ? "none" : lines(keys)];
-  });
-  return [
-    note(all.length > LEASES_MAX ? `The first ${LEASES_MAX} of ` : "", counted(all.length, "lease")),
-    rows.length === 0 ? null : table("Leases", ["Lease", "Seconds left", "TTL", "Keys"], rows),
-  ];
 }
 
 /** Null for a lease that has ended meanwhile, or that this user may not read. */

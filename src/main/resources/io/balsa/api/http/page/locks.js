@@ -4,6 +4,7 @@ import { attempt } from "./outcomes.js";
 import { writes } from "./settings.js";
 
 const ROWS_MAX = 1000; // For each kind, so that many locks do not hide an election.
+const WHOLE_BYTES_MAX = 512; // The list cuts values at about 1 KiB, and a cut value would never compare as equal.
 const TITLES = ["Name", "Kind", "Held by", "Token", "Lease", "Seconds left", "Waiting", ...(writes ? ["Action"] : [])];
 
 export const LOCK_KINDS = ["lock", "job", "semaphore", "election"];
@@ -48,11 +49,12 @@ function waiterList({ waiters, waiterCount }) {
 }
 
 function breakButton(lock, holder) {
-  const owner = ownerOf(holder);
+  const [owner, value] = [ownerOf(holder), bytesOf(holder, "value")];
+  const seen = { createRevision: holder.createRevision, lease: holder.lease, value: value.length > WHOLE_BYTES_MAX ? null : value };
   return element("button", {
     type: "button",
     "aria-label": `Break: ${lock}`,
     onclick: () => confirm(`Take the ${lock} from ${owner}? It may go on working beside its successor.`)
-      && attempt(`The ${lock}`, `Taken from ${owner}.`, remove(bytesOf(holder, "key"), "createRevision", holder.createRevision)),
+      && attempt(`The ${lock}`, `Taken from ${owner}.`, remove(bytesOf(holder, "key"), seen, "the holder has changed, so nothing was taken")),
   }, "Break");
 }

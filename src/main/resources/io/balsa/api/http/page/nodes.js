@@ -1,5 +1,6 @@
 import { askMember } from "./api.js";
 import { element, note, number, repeat, shortened, table } from "./elements.js";
+import { labelAge } from "./outcomes.js";
 import { update } from "./update.js";
 
 const POLL_MILLIS = 5000;
@@ -8,7 +9,9 @@ const NODES_MAX = 200;
 
 /** A card with the nodes of the Vert.x clusters that use this store; hidden while there are none. */
 export function nodesCard(signal) {
-  const card = element("div", { class: "card", hidden: true });
+  const content = element("div");
+  const card = element("div", { class: "card", hidden: true }, content);
+  const setReadAt = labelAge(card, signal);
   let isDenied = false;
 
   repeat(POLL_MILLIS, signal, async () => {
@@ -21,7 +24,8 @@ export function nodesCard(signal) {
     } catch (problem) {
       isDenied = problem.status === 403;
       card.hidden = !isDenied;
-      update(card, note(`The Vert.x nodes cannot be read: ${problem.message}`));
+      setReadAt(null);
+      update(content, note(`The Vert.x nodes cannot be read: ${problem.message}`));
     }
   });
 
@@ -29,7 +33,8 @@ export function nodesCard(signal) {
     const rows = items.map(rowOf).filter(Boolean);
     const more = count - items.length;
     card.hidden = rows.length === 0;
-    update(card,
+    setReadAt(Date.now());
+    update(content,
       element("h2", {}, "Vert.x nodes"),
       table("Vert.x nodes", ["Cluster", "Node", "Event bus", "Consumers", "Process"], rows, rows.map(([, node]) => node.textContent)),
       more > 0 ? note(`and ${number(more)} more, below the key prefix ${PREFIX}`) : null);
@@ -47,7 +52,7 @@ function rowOf({ key, value }) {
       return null;
     }
     return [
-      element("strong", { class: "name" }, cluster),
+      element("strong", { class: "name" }, shortened(cluster)),
       element("code", {}, shortened(node)),
       element("code", {}, shortened(eventBus) || "–"),
       consumers,

@@ -1,7 +1,9 @@
-import { element, sentence } from "./elements.js";
+import { element, moment, repeat, sentence } from "./elements.js";
+import { update } from "./update.js";
 
 const POLL_MILLIS = 2000;
 const PAUSE_MILLIS_MAX = 10_000;
+const OLD_MILLIS = 7000; // Longer than any usual interval between two reads.
 const area = document.getElementById("outcomes"); // It is outside the views, so it outlives them.
 
 /**
@@ -34,21 +36,40 @@ export function onRefresh(signal, read) {
 }
 
 /**
+ * Labels a card with the time of its data, for as long as that data is old.
+ *
+ * @returns a function that takes the time at which the data was read, or null if there is no data
+ */
+export function labelAge(card, signal, words = "As of") {
+  const label = element("span", { class: "age bad" });
+  let readAt = null;
+  const show = () => update(label, readAt && Date.now() - readAt > OLD_MILLIS ? `${words} ${moment(new Date(readAt))}` : null);
+  card.prepend(label);
+  repeat(1000, signal, show);
+  return (millis) => {
+    readAt = millis;
+    show();
+  };
+}
+
+/**
  * Repeats a read at each refresh, and every few seconds while the tab is visible. A read that was
  * denied is not polled, because each refusal counts as a failed request.
  *
+ * @param card shows what was read, and is labelled while that is old
  * @param read is given a signal that fires when a newer read replaces it
  * @param fail is given the problem of a read that has failed
  * @param rest the pause after a slow read, as a multiple of the time that the read took
  * @returns a function that reads at once; its first call starts the polling
  */
-export function keepCurrent(signal, read, fail, rest = 5) {
+export function keepCurrent(card, signal, read, fail, rest = 5) {
+  const setReadAt = labelAge(card, signal);
   let reading = null;
   async function readAgain() {
     reading?.abort();
     reading = new AbortController();
-    const [mine, start] = [AbortSignal.any([signal, reading.signal]), performance.now()];
-    const problem = await read(mine).then(() => null, (cause) => cause);
+    const [mine, start, readAt] = [AbortSignal.any([signal, reading.signal]), performance.now(), Date.now()];
+    const problem = await read(mine).then(() => setReadAt(readAt), (cause) => cause);
     if (problem && !mine.aborted) {
       fail(problem);
     }

@@ -1,6 +1,6 @@
 import { element } from "./elements.js";
 
-const HANDLERS = ["onclick", "oninput", "onsubmit"];
+const HANDLERS = ["onchange", "onclick", "oninput", "onsubmit"];
 const SET_BY_USER = ["open", "style", "tabindex"]; // By unfolding details, resizing a text area, and moving the focus.
 
 /**
@@ -31,6 +31,8 @@ function updateChildren(shown, wanted) {
 }
 
 function updateNode(shown, wanted) {
+  const text = shown instanceof HTMLTextAreaElement || shown instanceof HTMLSelectElement ? "value" : "nodeValue";
+  const wantedText = wanted[text]; // A select forgets its value when its options move.
   if (shown instanceof Element) {
     shown.getAttributeNames().filter((name) => !wanted.hasAttribute(name) && !SET_BY_USER.includes(name))
       .forEach((name) => shown.removeAttribute(name));
@@ -39,9 +41,8 @@ function updateNode(shown, wanted) {
     HANDLERS.forEach((name) => { shown[name] = wanted[name]; });
     updateChildren(shown, wanted);
   }
-  const text = shown instanceof HTMLTextAreaElement ? "value" : "nodeValue";
-  if (shown[text] !== wanted[text]) {
-    shown[text] = wanted[text];
+  if (shown[text] !== wantedText) {
+    shown[text] = wantedText;
   }
   return shown;
 }

@@ -1,7 +1,7 @@
 import { read, textOf } from "./api.js";
 import { editor, storedValue } from "./editor.js";
 import { counted, element, note, plain } from "./elements.js";
-import { historyOf } from "./history.js";
+import { KeyHistory } from "./history.js";
 import { keepCurrent } from "./outcomes.js";
 import { writes } from "./settings.js";
 import { update } from "./update.js";
@@ -10,14 +10,13 @@ import { update } from "./update.js";
 export class ValueCard {
   /** @param key the key to show at first, or null */
   constructor(key, signal) {
-    this.pastRevision = null; // The mod revision at which the history that is shown ends.
     this.title = element("h2", { tabindex: "-1" });
     this.trouble = element("p", { class: "bad", role: "alert" });
     this.present = element("div");
-    this.past = element("div");
-    this.view = element("div", { class: "card", hidden: true }, this.title, this.trouble, this.present, this.past);
-    this.readAgain = keepCurrent(signal, async (mine) => this.key && this.read(mine), (problem) => {
-      this.showPast(null);
+    this.past = new KeyHistory();
+    this.view = element("div", { class: "card", hidden: true }, this.title, this.trouble, this.present, this.past.view);
+    this.readAgain = keepCurrent(this.view, signal, async (mine) => this.key && this.read(mine), (problem) => {
+      this.past.clear();
       update(this.trouble, `The key or its history could not be read: ${problem.message}`);
     });
     if (key) {
@@ -36,7 +35,7 @@ export class ValueCard {
     update(this.title, element("code", {}, plain(textOf(key))));
     update(this.trouble);
     update(this.present);
-    this.showPast(null, note("Reading…"));
+    this.past.clear(note("Reading…"));
     this.title.focus();
     this.readAgain();
   }
@@ -47,15 +46,7 @@ export class ValueCard {
     update(this.present,
       item ? about(item) : element("p", {}, "The key does not exist."),
       writes ? editor(this.key, item) : item && storedValue(item));
-    // A new history would reset the versions that the user is comparing.
-    if (!item || (item.modRevision !== this.pastRevision && !this.past.matches(":focus-within"))) {
-      this.showPast(item?.modRevision, item ? await historyOf(this.key, item, signal) : "");
-    }
-  }
-
-  showPast(revision, content = "") {
-    this.pastRevision = revision;
-    this.past.replaceChildren(content);
+    await this.past.follow(this.key, item, signal);
   }
 }
 

@@ -1,5 +1,5 @@
-import { bytesOf, NO_ANSWER, Problem, read, revisionFor, textOf, unlessCompacted, utf8, watch } from "./api.js";
-import { element, field, note, number, repeat, row, sentence, shortened, table, time } from "./elements.js";
+import { bytesOf, isSame, NO_ANSWER, Problem, read, revisionFor, textOf, unlessCompacted, utf8, watch } from "./api.js";
+import { element, field, folded, note, number, repeat, row, sentence, table, time } from "./elements.js";
 import { update } from "./update.js";
 
 const EVENTS_MAX = 500;
@@ -7,19 +7,23 @@ const RETRY_MILLIS = 1000;
 const TITLES = ["Received", "Revision", "Change", "Key", "Value"];
 const TEMPORARY = [0, 429, 503, 504]; // The statuses of problems that may pass; 0 stands for no answer.
 
+// The last watch outlives its view. It holds no connection meanwhile, and resumes when the user returns.
+const cut = note();
+const events = table("Changes", TITLES, []);
+const rows = events.querySelector("tbody");
+let watched = null; // Its prefix.
+let isStopped = true;
+let since = null; // It began after this revision.
+let revision = null; // All changes up to this one were received.
+let lastPut = null; // The newest put that was received.
+let received = 0;
+
 /** The changes of keys as they happen. An interrupted watch resumes, and misses no change. A new watch starts a new table. */
 export function show({ view, signal, report, query }) {
-  const prefix = element("input", { name: "prefix", value: query.get("prefix") ?? "", spellcheck: "false" });
+  const prefix = element("input", { name: "prefix", value: query.get("prefix") ?? watched, spellcheck: "false" });
   const button = element("button", { class: "main" }, "Watch");
   const state = element("p", { class: "quiet", role: "status" }, "Not watching.");
-  const cut = note();
-  const events = table("Changes", TITLES, []);
-  const rows = events.querySelector("tbody");
-  let watching = null; // Ends the present watch.
-  let since = null; // The present watch began after this revision.
-  let revision = null; // All changes up to this one were received.
-  let lastPut = null; // The key and revision of the newest put that was received.
-  let received = 0;
+  let watching = null; // Ends the present connection and its retries.
 
   view.append(
     element("h1", {}, "Watch"),
@@ -35,18 +39,26 @@ export function show({ view, signal, report, query }) {
     }, field("Key prefix", prefix, "grow"), button),
     element("div", { class: "card watch" }, state, cut, events),
   );
-  if (query.has("prefix")) {
+  if (query.has("prefix") && prefix.value !== watched) {
     start();
+  } else if (!isStopped) {
+    resume();
   }
 
   function start() {
-    watching = new AbortController();
+    watched = prefix.value;
+    isStopped = false;
     since = null;
     revision = null;
     lastPut = null;
     received = 0;
     update(rows);
     update(cut);
+    resume();
+  }
+
+  function resume() {
+    watching = new AbortController();
     history.replaceState(null, "", `#/watch?${new URLSearchParams({ prefix: prefix.value })}`);
     const mine = AbortSignal.any([signal, watching.signal]);
     const keys = utf8(prefix.value);
@@ -67,6 +79,7 @@ export function show({ view, signal, report, query }) {
           interrupted(problem.kind === NO_ANSWER ? "the member does not respond" : problem.message);
         } else {
           stop();
+          isStopped = problem.status !== 401; // The watch resumes after the login.
           report(problem);
         }
       }
@@ -76,7 +89,8 @@ export function show({ view, signal, report, query }) {
   /** Throws if the store has lost changes that were received. A member would resume the watch, and skip the changes in their place. */
   async function checkHistory(keys, mine) {
     const current = revision && await revisionFor(keys, mine);
-    const hasLostPut = async () => (await read(lastPut.key, lastPut.revision, mine))?.modRevision !== lastPut.revision;
+    const hasLostPut = async () =>
+      !isSame(await read(bytesOf(lastPut, "key"), lastPut.modRevision, mine), { ...lastPut, value: bytesOf(lastPut, "value") });
     if (current < revision || (lastPut && await unlessCompacted(hasLostPut()))) {
       throw new Error(`The watch ended: the store's revision went back after revision ${revision}, and is now ${current}. Its data was erased or replaced.`);
     }
@@ -85,6 +99,7 @@ export function show({ view, signal, report, query }) {
   function stop() {
     watching.abort();
     watching = null;
+    isStopped = true;
     button.textContent = "Watch";
     prefix.readOnly = false;
     tell("Not watching.");
@@ -108,8 +123,7 @@ export function show({ view, signal, report, query }) {
         while (rows.childElementCount > EVENTS_MAX) {
           rows.lastElementChild.remove();
         }
-        lastPut = data.changes.filter((change) => change.type === "put")
-          .map((change) => ({ key: bytesOf(change, "key"), revision: data.revision })).at(-1) ?? lastPut;
+        lastPut = data.changes.findLast((change) => change.type === "put") ?? lastPut;
         received += data.changes.length;
         update(cut, received > EVENTS_MAX ? `The newest ${EVENTS_MAX} of ${number(received)} changes are shown.` : null);
         break;
@@ -137,7 +151,7 @@ function changeRow(revision, change) {
     time(new Date()),
     String(revision),
     change.type,
-    element("code", { class: "key" }, shortened(textOf(bytesOf(change, "key")))),
-    element("code", { class: "value" }, change.type === "put" ? shortened(textOf(bytesOf(change, "value"))) : ""),
+    folded(textOf(bytesOf(change, "key")), "key"),
+    folded(change.type === "put" ? textOf(bytesOf(change, "value")) : "", "value"),
   ]);
 }
