@@ -291,7 +291,7 @@ class LauncherTest {
 
   @Test
   void membersAndCommandsGetTheirOwnCaches() {
-    String deferred = "-XX:Tier2InvokeNotifyFreqLog=14";
+    String deferred = "-XX:Tier2InvokeNotifyFreqLog=12";
 
     assertThat(run("balsa server")).contains(ofMembers, deferred).doesNotContain(sharing);
     assertThat(run("balsa dev")).contains(ofMembers);
