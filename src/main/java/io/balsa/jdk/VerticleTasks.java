@@ -2,13 +2,11 @@ package io.balsa.jdk;
 
 import io.balsa.client.scope.Acquisition;
 import java.lang.reflect.Method;
-import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 
@@ -23,8 +21,8 @@ import java.util.function.Supplier;
  * {@code await}. This class is thread-safe.
  */
 final class VerticleTasks {
-  // The open requests, by the executor of their verticle. Guarded by itself.
-  private static final Map<Object, Set<Request>> REQUESTS = new HashMap<>();
+  // The number of open requests, by the executor of their verticle.
+  private static final Map<Object, Integer> REQUESTS = new ConcurrentHashMap<>();
 
   private VerticleTasks() {}
 
@@ -38,45 +36,31 @@ final class VerticleTasks {
     if (verticle == null) {
       return;
     }
-    Request request = new Request();
-    synchronized (REQUESTS) {
-      REQUESTS.computeIfAbsent(verticle, _ -> new HashSet<>()).add(request);
-    }
+    REQUESTS.merge(verticle, 1, Integer::sum);
     var _ =
         outcome.whenComplete(
             (_, _) -> {
               Acquisition held = granted.get();
               if (held == null) {
-                forget(verticle, request);
+                forget(verticle);
               } else {
-                held.ended().onComplete((_, _) -> forget(verticle, request));
+                held.ended().onComplete((_, _) -> forget(verticle));
               }
             });
   }
 
-  private static void forget(Object verticle, Request request) {
-    synchronized (REQUESTS) {
-      Set<Request> open = REQUESTS.get(verticle);
-      open.remove(request);
-      if (open.isEmpty()) {
-        REQUESTS.remove(verticle);
-      }
-    }
+  private static void forget(Object verticle) {
+    REQUESTS.computeIfPresent(verticle, (_, open) -> open == 1 ? null : open - 1);
   }
 
   /**
-   * Returns a test, for any thread, of whether the current task's verticle has an open request from
-   * another thread. Outside a verticle, the test is always false.
+   * Returns a test, for any thread, of whether the current verticle has an open request beside the
+   * one that its task waits for. That may be the task's own: Vert.x runs several tasks on one
+   * thread, so they cannot be told apart. Outside a verticle, the test is always false.
    */
-  static BooleanSupplier othersNeedVerticle() {
+  static BooleanSupplier hasOtherRequests() {
     Object verticle = currentVerticle();
-    Thread task = Thread.currentThread();
-    return () -> {
-      synchronized (REQUESTS) {
-        return REQUESTS.getOrDefault(verticle, Set.of()).stream()
-            .anyMatch(request -> !request.task.equals(task));
-      }
-    };
+    return () -> verticle != null && REQUESTS.getOrDefault(verticle, 0) > 1;
   }
 
   /** Returns the executor of the verticle whose task this thread runs, or null. */
@@ -84,11 +68,6 @@ final class VerticleTasks {
     return Thread.currentThread().isVirtual()
         ? ApplicationVertx.FOUND.map(ApplicationVertx::currentExecutor).orElse(null)
         : null;
-  }
-
-  /** Each request is distinct, also from the other requests of its task. */
-  private static final class Request {
-    private final Thread task = Thread.currentThread();
   }
 
   /** Calls the application's Vert.x, which may be absent, or another copy than Balsa's. */

@@ -193,7 +193,7 @@ class LostUpdateTest {
     until("both fail", () -> deadlocked.stream().allMatch(CompletableFuture::isDone));
     for (CompletableFuture<Void> transaction : deadlocked) {
       assertThat(Stores.failure(transaction).getCause())
-          .hasMessageContaining("wait for callAsync only after the transaction")
+          .hasMessageContaining("wait for callAsync or lockAsync only after the transaction")
           .isInstanceOfSatisfying(
               RefusedException.class,
               refusal -> assertThat(refusal.kind()).isEqualTo(ErrorKinds.LOCK_TIMEOUT));
@@ -225,6 +225,33 @@ class LostUpdateTest {
         });
 
     done(done(next));
+    assertThat(row.stock()).isEqualTo(8);
+  }
+
+  @Test
+  void aTransactionDoesNotTakeItsLockAgainWhileAnotherThreadsSaleIsUncommitted() {
+    CompletableFuture<Void> hasSold = new CompletableFuture<>();
+    CompletableFuture<Void> mayCommit = new CompletableFuture<>();
+
+    inTransaction(
+        () -> {
+          Hold hold = done(lock.lockAsync());
+          CompletableFuture<Void> worker =
+              inOtherTransaction(
+                  () -> {
+                    row.sell();
+                    hold.close();
+                    hasSold.complete(null);
+                    done(mayCommit);
+                  });
+          done(hasSold);
+          boolean wasTakenEarly = lock.tryRun(Duration.ZERO, _ -> {});
+          mayCommit.complete(null);
+          done(worker);
+          assertThat(wasTakenEarly).isFalse();
+          lock.run(_ -> row.sell());
+        });
+
     assertThat(row.stock()).isEqualTo(8);
   }
 

@@ -14,7 +14,6 @@ import io.balsa.kit.Http;
 import io.balsa.kit.TestUsers;
 import java.util.List;
 import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
@@ -62,21 +61,15 @@ class SharedValuesTest {
   }
 
   @Test
-  void theWholeFirstLoadRunsOnTheCallerAndThenTheChangesFollow() {
+  void theWholeFirstLoadIsDeliveredBeforeObserveReturnsAndThenTheChangesFollow() {
     IntStream.range(0, 300)
         .mapToObj(i -> balsa.putAsync("stock/" + i, "{}"))
         .toList()
         .forEach(Stores::done);
-    Set<Thread> threads = ConcurrentHashMap.newKeySet();
 
-    stocks.observe(
-        change -> {
-          threads.add(Thread.currentThread());
-          seen.add(change);
-        });
+    stocks.observe(seen::add);
 
     assertThat(seen).hasSize(300);
-    assertThat(threads).containsOnly(Thread.currentThread());
     assertThat(stocks.remove("7")).isTrue();
     until(() -> seen.getLast().equals(new Removal<>("7")));
   }

@@ -115,7 +115,10 @@ class VirtualThreadVerticleTest {
       standby = in(deploy(), () -> elsewhere.run(_ -> {}));
       Await.never("the standby gives up", Duration.ofSeconds(1), standby::isDone);
 
-      Stream.of(in(first, () -> awaited.run(_ -> {})), in(second, () -> asynchronous.run(_ -> {})))
+      Stream.of(
+              in(first, () -> awaited.run(_ -> {})),
+              in(second, () -> asynchronous.run(_ -> {})),
+              in(deploy(), VirtualThreadVerticleTest::takeTheOnlyPermitTwice))
           .forEach(VirtualThreadVerticleTest::assertTimedOut);
     }
 
@@ -196,6 +199,14 @@ class VirtualThreadVerticleTest {
 
     Stores.done(CompletableFuture.allOf(holder, other));
     assertThat(await(blocking)).isEqualTo("locked");
+  }
+
+  /** Does on one thread what two requests do that Vert.x has queued together. */
+  private static void takeTheOnlyPermitTwice() throws InterruptedException {
+    FencedSemaphore semaphore = balsa.semaphore("only", 1, TTL);
+    try (var _ = semaphore.acquire()) {
+      semaphore.acquire().close();
+    }
   }
 
   private void awaitEnd() {

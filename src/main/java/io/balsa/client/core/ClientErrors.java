@@ -195,7 +195,7 @@ public final class ClientErrors {
             + "' was not acquired within "
             + waitMillis
             + " ms inside a Spring transaction. Transactions keep their locks until they end, so"
-            + " this may be a deadlock: wait for callAsync only after the transaction, and take all"
+            + " this may be a deadlock: wait for callAsync or lockAsync only after the transaction, and take all"
             + " locks before its first write and in the same order. The waiters may also have taken"
             + " all database connections from the holder: then always take the lock before the"
             + " transaction begins. Otherwise, set your own limit with tryRun or tryLock");
@@ -208,7 +208,7 @@ public final class ClientErrors {
         ErrorKinds.LOCK_TIMEOUT,
         Text.format(
             "'%s' was not acquired within %d ms by a call that blocks a virtual-thread verticle."
-                + " Another task of that verticle holds or wants a lock, and cannot run, so this"
+                + " That verticle has another lock or request, and cannot release it, so this"
                 + " may be a deadlock: use withLock of the Vert.x API",
             name, waitMillis));
   }
