@@ -80,7 +80,15 @@ final class Delivery<T> {
    */
   Future<Void> loaded(Future<Void> synced, Future<?> abandoned) {
     Promise<Void> loaded = Promise.promise();
-    synced.onSuccess(_ -> enqueue(loaded::complete)).onFailure(loaded::fail);
+    Runnable complete =
+        () -> {
+          if (loop.isClosed()) { // Items are now skipped, so the load may be incomplete.
+            loaded.fail(loop.closedError());
+          } else {
+            loaded.complete();
+          }
+        };
+    synced.onSuccess(_ -> enqueue(complete)).onFailure(loaded::fail);
     abandoned.onComplete(
         _ -> {
           if (!loaded.future().isComplete()) {

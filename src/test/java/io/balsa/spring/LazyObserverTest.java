@@ -6,7 +6,7 @@ import io.balsa.jdk.BalsaStore;
 import io.balsa.jdk.Subscription;
 import io.balsa.kit.Await;
 import java.util.List;
-import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -37,21 +37,23 @@ class LazyObserverTest {
     }
 
     @Bean
-    Subscription tuning(BalsaStore balsa, ApplicationEventPublisher events) {
-      return balsa.value("tuning", Tuning.class, new Tuning(100)).observe(events::publishEvent);
+    CompletionStage<Subscription> tuning(BalsaStore balsa, ApplicationEventPublisher events) {
+      return balsa
+          .value("tuning", Tuning.class, new Tuning(100))
+          .observeAsync(events::publishEvent);
     }
   }
 
   @Test
-  void theListenerOfALazyBeanMayPublishAnEventToAnotherLazyBean() {
+  void theAsynchronousObserverOfALazyBeanMayPublishAnEventToAnotherLazyBean() {
     Contexts.plain()
         .withPropertyValues("balsa.autoconfigure=temporary")
         .withUserConfiguration(Beans.class)
         .run(
             context -> {
-              assertThat(CompletableFuture.runAsync(() -> context.getBean(Subscription.class)))
-                  .succeedsWithin(Await.LIMIT);
+              CompletionStage<?> observer = context.getBean("tuning", CompletionStage.class);
 
+              assertThat(observer.toCompletableFuture()).succeedsWithin(Await.LIMIT);
               assertThat(context.getBean(Pool.class).seen).containsExactly(new Tuning(100));
             });
   }
