@@ -179,8 +179,10 @@ class PageEditingTest extends PageFixture {
 
   @Test
   void showsInvisibleCharactersAndSavesThemUnchanged() {
-    String value = "a\u202eb\u200bc\u001bd\u2028e\u0085f\u00a0g\\u200b";
-    String shown = "a\\u202eb\\u200bc\\u001bd\\u2028e\\u0085f\u00a0g\\u200b";
+    String value =
+        "a\u202eb\u200bc\u001bd\u2028e\u0085f\u00a0g\\u200bh\u034fi\u3164j\ufe0f\u2764\ufe0f";
+    String shown =
+        "a\\u202eb\\u200bc\\u001bd\\u2028e\\u0085f\u00a0g\\u200bh\\u034fi\\u3164j\\ufe0f\u2764\ufe0f";
     put("second", value);
     browser.click("second");
     browser.await(shown);

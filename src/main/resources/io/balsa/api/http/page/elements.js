@@ -3,7 +3,8 @@ const SHORT_CHARACTERS = 160;
 const UNFOLDED_CHARACTERS = 20_000;
 const LINES_MAX = 5;
 const GRAPHEMES = new Intl.Segmenter();
-const INVISIBLE = /(?![\t\n\r\u200c\u200d])[\p{Cc}\p{Cf}\p{Zl}\p{Zp}]/gu;
+// Joiners, and the selector of an emoji's style, are parts of the characters around them.
+const INVISIBLE = /(?![\t\n\r\u200c\u200d]|(?<=\p{Emoji})[\ufe0e\ufe0f])[\p{Cc}\p{Cf}\p{Zl}\p{Zp}\p{Default_Ignorable_Code_Point}]/gu;
 
 /** Makes an element. Children are elements or text; nothing here reads markup. */
 export function element(tag, attributes = {}, ...children) {

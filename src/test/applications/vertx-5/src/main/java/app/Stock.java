@@ -22,9 +22,10 @@ import io.vertx.core.eventbus.DeliveryOptions;
 import io.vertx.core.eventbus.Message;
 import io.vertx.core.eventbus.MessageConsumer;
 import io.vertx.core.eventbus.MessageConsumerOptions;
+import io.vertx.core.eventbus.ReplyException;
+import io.vertx.core.eventbus.ReplyFailure;
 import io.vertx.core.json.JsonObject;
 import java.time.Instant;
-import java.util.concurrent.TimeoutException;
 
 /**
  * The stock of each item, which only the owner of the item's partition changes. A command is a JSON
@@ -84,11 +85,12 @@ final class Stock {
     vertx.eventBus().<String>request(address, command, new DeliveryOptions().setSendTimeout(leftMillis))
         .onSuccess(result::tryComplete)
         .timeout(patienceMillis, MILLISECONDS)
-        .onFailure(e -> vertx.setTimer(100, _ -> {
+        .onFailure(e -> vertx.setTimer(patienceMillis / 20, _ -> {
+          boolean isMoving = e instanceof ReplyException r && r.failureType() == ReplyFailure.NO_HANDLERS;
           if (result.future().isComplete() || Instant.now().isAfter(deadline)) {
             result.tryFail(e);
           } else {
-            attempt(command, deadline, e instanceof TimeoutException ? 2 * patienceMillis : patienceMillis, result);
+            attempt(command, deadline, isMoving ? patienceMillis : Math.min(2 * patienceMillis, 16_000), result);
           }
         }));
   }
