@@ -291,13 +291,13 @@ class LauncherTest {
 
   @Test
   void membersAndCommandsGetTheirOwnCaches() {
-    String deferred = "-XX:Tier2InvokeNotifyFreqLog=12";
+    String sooner = "-XX:Tier3InvocationThreshold=64";
 
-    assertThat(run("balsa server")).contains(ofMembers, deferred).doesNotContain(sharing);
+    assertThat(run("balsa server")).contains(ofMembers, sooner).doesNotContain(sharing);
     assertThat(run("balsa dev")).contains(ofMembers);
-    assertThat(run("balsa doctor")).contains(sharing).doesNotContain(ofMembers, deferred);
-    assertThat(run("JAVA_OPTS=-XX:-TieredCompilation balsa server")).doesNotContain(deferred);
-    assertThat(run("JAVA_OPTS=-XX:AOTCache=own balsa server")).doesNotContain(ofMembers, deferred);
+    assertThat(run("balsa doctor")).contains(sharing).doesNotContain(ofMembers, sooner);
+    assertThat(run("JAVA_OPTS=-XX:-TieredCompilation balsa server")).doesNotContain(sooner);
+    assertThat(run("JAVA_OPTS=-XX:AOTCache=own balsa server")).doesNotContain(ofMembers, sooner);
   }
 
   @Test
