@@ -76,6 +76,10 @@ class ClusterManagerTest {
   @TempMember(small = true)
   private static TestMember member;
 
+  // For a test of the revision, which the expiring keys of other tests would raise.
+  @TempMember(small = true)
+  private static TestMember quiet;
+
   @TempVertx private static Vertx vertx;
   @RegisterExtension final TestNodes nodes = new TestNodes();
   private FaultyProxy wayOfDoomed;
@@ -91,8 +95,8 @@ class ClusterManagerTest {
 
   @Test
   void findsAConsumerAsSoonAsItIsRegisteredAndWritesNothingForMessages() {
-    TestNode a = nodes.client(member.url());
-    TestNode b = nodes.client(member.url());
+    TestNode a = nodes.client(quiet.url());
+    TestNode b = nodes.client(quiet.url());
     for (int i = 0; i < 100; i++) {
       String address = "a/" + i + " \u00e4";
       Future<String> reply = a.consume(address).completion().compose(none -> b.request(address));
@@ -706,7 +710,7 @@ class ClusterManagerTest {
   }
 
   private static long revision() {
-    return await(member.client().txn(new Txn().then(Operation.get("k")))).revision();
+    return await(quiet.client().txn(new Txn().then(Operation.get("k")))).revision();
   }
 
   private static void grant(TestUsers users, String access) {

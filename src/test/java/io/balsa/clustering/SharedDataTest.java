@@ -44,6 +44,10 @@ class SharedDataTest {
   @TempMember(small = true)
   private static TestMember member;
 
+  // For a test of the revision, which the expiring keys of other tests would raise.
+  @TempMember(small = true)
+  private static TestMember quiet;
+
   @TempVertx private static Vertx vertx;
   @RegisterExtension final TestNodes nodes = new TestNodes();
 
@@ -266,12 +270,8 @@ class SharedDataTest {
     }
     Lock held = await(a.lock("job", Long.MAX_VALUE));
 
-    long revision = await(member.client().put("before", "")).revision();
     assertThat(failure(a.lock("job", 0)))
         .hasMessage("Timed out waiting to get lock job after 0 ms");
-    assertThat(await(member.client().put("after", "")).revision())
-        .as("no key")
-        .isEqualTo(revision + 1);
     assertThat(failure(b.lock("job", 20)))
         .hasMessage("Timed out waiting to get lock job after 20 ms");
     Future<Lock> waiter = b.lock("job", 30_000);
@@ -279,6 +279,17 @@ class SharedDataTest {
     await(waiter);
     held.release();
     assertThat(failure(a.lock("job", 20))).hasMessageStartingWith("Timed out");
+  }
+
+  @Test
+  void anAttemptAtAHeldLockWritesNothing() {
+    TestNode node = nodes.client(quiet.url());
+    await(node.lock("job", 0));
+    long revision = await(quiet.client().put("before", "")).revision();
+
+    assertThat(failure(node.lock("job", 0))).hasMessageStartingWith("Timed out");
+
+    assertThat(await(quiet.client().put("after", "")).revision()).isEqualTo(revision + 1);
   }
 
   @Test
