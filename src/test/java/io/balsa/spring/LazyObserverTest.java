@@ -1,6 +1,7 @@
 package io.balsa.spring;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.balsa.jdk.BalsaStore;
 import io.balsa.jdk.Subscription;
@@ -42,6 +43,11 @@ class LazyObserverTest {
           .value("tuning", Tuning.class, new Tuning(100))
           .observeAsync(events::publishEvent);
     }
+
+    @Bean
+    Subscription blocking(BalsaStore balsa, ApplicationEventPublisher events) {
+      return balsa.value("tuning", Tuning.class, new Tuning(100)).observe(events::publishEvent);
+    }
   }
 
   @Test
@@ -56,5 +62,18 @@ class LazyObserverTest {
               assertThat(observer.toCompletableFuture()).succeedsWithin(Await.LIMIT);
               assertThat(context.getBean(Pool.class).seen).containsExactly(new Tuning(100));
             });
+  }
+
+  @Test
+  void theBlockingObserverFailsInsteadOfHanging() {
+    Contexts.plain()
+        .withPropertyValues("balsa.autoconfigure=temporary")
+        .withUserConfiguration(Beans.class)
+        .run(
+            context ->
+                assertThatThrownBy(() -> context.getBean("blocking"))
+                    .rootCause()
+                    .isInstanceOf(IllegalStateException.class)
+                    .hasMessageContainingAll("lazy beans", "observeAsync"));
   }
 }
