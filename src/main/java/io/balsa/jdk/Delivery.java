@@ -89,13 +89,18 @@ final class Delivery<T> {
           }
         };
     synced.onSuccess(_ -> enqueue(complete)).onFailure(loaded::fail);
+    return closingIfAbandoned(loaded.future(), abandoned);
+  }
+
+  /** Returns the result, and closes this delivery if the caller stops waiting for it. */
+  Future<Void> closingIfAbandoned(Future<Void> result, Future<?> abandoned) {
     abandoned.onComplete(
         _ -> {
-          if (!loaded.future().isComplete()) {
+          if (!result.isComplete()) {
             close();
           }
         });
-    return loaded.future();
+    return result;
   }
 
   private void runSteps() {

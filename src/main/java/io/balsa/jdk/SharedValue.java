@@ -135,12 +135,6 @@ public class SharedValue<T> {
         };
     Delivery<T> delivery = Delivery.start(loop, executor, value.observe(executor), noting);
     delivery.onEnd(failure -> first.tryFail(failure == null ? ClientErrors.closed() : failure));
-    abandoned.onComplete(
-        none -> {
-          if (!first.future().isComplete()) {
-            delivery.close();
-          }
-        });
-    return first.future().map(new Subscription(delivery));
+    return delivery.closingIfAbandoned(first.future(), abandoned).map(new Subscription(delivery));
   }
 }

@@ -58,7 +58,7 @@ final class VerticleTasks {
    * one that its task waits for. That may be the task's own: Vert.x runs several tasks on one
    * thread, so they cannot be told apart. Outside a verticle, the test is always false.
    */
-  static BooleanSupplier hasOtherRequests() {
+  static BooleanSupplier otherRequestsCheck() {
     Object verticle = currentVerticle();
     return () -> verticle != null && REQUESTS.getOrDefault(verticle, 0) > 1;
   }

@@ -195,8 +195,9 @@ public final class ClientErrors {
             + "' was not acquired within "
             + waitMillis
             + " ms inside a Spring transaction. Transactions keep their locks until they end, so"
-            + " this may be a deadlock: wait for callAsync or lockAsync only after the transaction, and take all"
-            + " locks before its first write and in the same order. The waiters may also have taken"
+            + " this may be a deadlock: wait for callAsync or lockAsync only after the transaction,"
+            + " start background work with callAsync rather than lockAsync, and take all locks"
+            + " before its first write and in the same order. The waiters may also have taken"
             + " all database connections from the holder: then always take the lock before the"
             + " transaction begins. Otherwise, set your own limit with tryRun or tryLock");
   }
