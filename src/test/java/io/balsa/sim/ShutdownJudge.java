@@ -73,14 +73,21 @@ final class ShutdownJudge {
   /** Only {@code Routine.close()} reports by a failure that the work still holds its lock. */
   private static void checkOutcome(Wait wait) {
     long needed = wait.runs().stream().mapToLong(ShutdownJudge::neededUntil).max().orElse(0);
+    long awaited = wait.runs().stream().mapToLong(ShutdownJudge::awaitedUntil).max().orElse(0);
     boolean reports = wait.stop == Stop.CLOSE_ROUTINE;
     Violation.unless(
         wait.hasFailed
-            ? reports && needed > wait.returnedMillis - SLACK_MILLIS
+            ? reports && awaited > wait.returnedMillis - SLACK_MILLIS
             : !reports || needed < wait.returnedMillis + SLACK_MILLIS,
         "%s has the wrong outcome: failed=%b",
         describe(wait),
         wait.hasFailed);
+  }
+
+  /** A client that has closed no longer gives up the work of an undeployed verticle. */
+  private static long awaitedUntil(Run run) {
+    long needed = neededUntil(run);
+    return run.task.closedMillis < needed + SLACK_MILLIS ? run.endedMillis : needed;
   }
 
   private long earliestBudgetEnd(Wait wait, Run run) {
