@@ -270,8 +270,8 @@ final class JdkCalls {
 
   private void jobs() throws Exception {
     job.runAgain();
-    store.job("due").runNow();
-    done(store.job("due").runNowAsync());
+    store.job("job").runNow();
+    done(store.job("job").runNowAsync());
     done(job.runAgainAsync());
     job.runAgain(Instant.EPOCH);
     done(job.runAgainAsync(Instant.EPOCH));

@@ -256,7 +256,7 @@ final class VertxCalls {
 
   private void jobs() {
     await(job.runAgain());
-    await(client.job("due").runNow());
+    await(client.job("job").runNow());
     await(job.runAgain(0));
     await(job.pause());
     all(job.isPaused(), job.pausedAtMillis(), job.info(), client.jobs());
