@@ -270,8 +270,9 @@ final class JdkCalls {
 
   private void jobs() throws Exception {
     job.runAgain();
-    store.job("job").runNow();
-    done(store.job("job").runNowAsync());
+    store.job("due", YEAR).runNow();
+    store.job("due").runNow();
+    done(store.job("due").runNowAsync());
     done(job.runAgainAsync());
     job.runAgain(Instant.EPOCH);
     done(job.runAgainAsync(Instant.EPOCH));

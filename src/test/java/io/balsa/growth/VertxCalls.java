@@ -256,7 +256,8 @@ final class VertxCalls {
 
   private void jobs() {
     await(job.runAgain());
-    await(client.job("job").runNow());
+    await(client.job("due", YEARLY).runNow());
+    await(client.job("due").runNow());
     await(job.runAgain(0));
     await(job.pause());
     all(job.isPaused(), job.pausedAtMillis(), job.info(), client.jobs());
