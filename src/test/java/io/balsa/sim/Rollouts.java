@@ -109,9 +109,10 @@ final class Rollouts {
             if (isOver || random.nextBoolean()) {
               close(deployment);
             } else {
+              // Simulated verticles have no deployment ID, so the old job must free its name first.
               deployment
                   .stop(TTL_MILLIS, deployment.verticle::undeploy)
-                  .onComplete(none -> deploy());
+                  .onComplete(none -> scheduler.later(this::deploy));
             }
           });
     }
