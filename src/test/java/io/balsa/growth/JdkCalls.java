@@ -270,7 +270,7 @@ final class JdkCalls {
 
   private void jobs() throws Exception {
     job.runAgain();
-    store.job("due", YEAR).runNow();
+    store.job("due", YEAR).runNow(); // Creates the job for the handle below.
     store.job("due").runNow();
     done(store.job("due").runNowAsync());
     done(job.runAgainAsync());

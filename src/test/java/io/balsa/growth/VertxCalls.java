@@ -256,7 +256,7 @@ final class VertxCalls {
 
   private void jobs() {
     await(job.runAgain());
-    await(client.job("due", YEARLY).runNow());
+    await(client.job("due", YEARLY).runNow()); // Creates the job for the handle below.
     await(client.job("due").runNow());
     await(job.runAgain(0));
     await(job.pause());

@@ -71,23 +71,30 @@ final class ShutdownJudge {
   }
 
   /** Only {@code Routine.close()} reports by a failure that the work still holds its lock. */
-  private static void checkOutcome(Wait wait) {
-    long needed = wait.runs().stream().mapToLong(ShutdownJudge::neededUntil).max().orElse(0);
-    long awaited = wait.runs().stream().mapToLong(ShutdownJudge::awaitedUntil).max().orElse(0);
+  private void checkOutcome(Wait wait) {
     boolean reports = wait.stop == Stop.CLOSE_ROUTINE;
+    // If a close nearly coincides with a deadline, either event may have come first.
+    long earliest = awaitedUntil(wait, history.closedMillis + SLACK_MILLIS);
+    long latest = awaitedUntil(wait, history.closedMillis - SLACK_MILLIS);
     Violation.unless(
         wait.hasFailed
-            ? reports && awaited > wait.returnedMillis - SLACK_MILLIS
-            : !reports || needed < wait.returnedMillis + SLACK_MILLIS,
+            ? reports && latest > wait.returnedMillis - SLACK_MILLIS
+            : !reports || earliest < wait.returnedMillis + SLACK_MILLIS,
         "%s has the wrong outcome: failed=%b",
         describe(wait),
         wait.hasFailed);
   }
 
-  /** A client that has closed no longer gives up the work of an undeployed verticle. */
-  private static long awaitedUntil(Run run) {
-    long needed = neededUntil(run);
-    return run.task.closedMillis < needed + SLACK_MILLIS ? run.endedMillis : needed;
+  /**
+   * Returns until when the wait's work counts as running. Only a client that is still open gives up
+   * the work of an undeployed verticle.
+   */
+  private static long awaitedUntil(Wait wait, long clientClosedMillis) {
+    return wait.runs().stream()
+        .mapToLong(
+            run -> clientClosedMillis < neededUntil(run) ? run.endedMillis : neededUntil(run))
+        .max()
+        .orElse(0);
   }
 
   private long earliestBudgetEnd(Wait wait, Run run) {
