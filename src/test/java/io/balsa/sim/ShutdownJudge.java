@@ -71,11 +71,11 @@ final class ShutdownJudge {
   }
 
   /** Only {@code Routine.close()} reports by a failure that the work still holds its lock. */
-  private void checkOutcome(Wait wait) {
+  private static void checkOutcome(Wait wait) {
     boolean reports = wait.stop == Stop.CLOSE_ROUTINE;
     // If a close nearly coincides with a deadline, either event may have come first.
-    long earliest = awaitedUntil(wait, history.closedMillis + SLACK_MILLIS);
-    long latest = awaitedUntil(wait, history.closedMillis - SLACK_MILLIS);
+    long earliest = awaitedUntil(wait, SLACK_MILLIS);
+    long latest = awaitedUntil(wait, -SLACK_MILLIS);
     Violation.unless(
         wait.hasFailed
             ? reports && latest > wait.returnedMillis - SLACK_MILLIS
@@ -86,15 +86,19 @@ final class ShutdownJudge {
   }
 
   /**
-   * Returns until when the wait's work counts as running. Only a client that is still open gives up
-   * the work of an undeployed verticle.
+   * Returns until when the wait's work counts as running. A client or session gives up the work of
+   * an undeployed verticle only if it is still open at that work's deadline.
+   *
+   * @param closeShiftMillis is added to the time of each close
    */
-  private static long awaitedUntil(Wait wait, long clientClosedMillis) {
-    return wait.runs().stream()
-        .mapToLong(
-            run -> clientClosedMillis < neededUntil(run) ? run.endedMillis : neededUntil(run))
-        .max()
-        .orElse(0);
+  private static long awaitedUntil(Wait wait, long closeShiftMillis) {
+    long until = 0;
+    for (Run run : wait.runs()) {
+      boolean closedFirst =
+          run.task.closedMillis + closeShiftMillis < run.task.undeployedMillis + DEADLINE_MILLIS;
+      until = Math.max(until, closedFirst ? run.endedMillis : neededUntil(run));
+    }
+    return until;
   }
 
   private long earliestBudgetEnd(Wait wait, Run run) {
